@@ -91,7 +91,8 @@ long call_utimes(struct thread *t)
   return 0;
 }
 
-/* Tools such as cp set attributes of the system, and do without. Those of a user are data. */
+/* Setting an extended attribute always fails. Tools such as cp try to set system attributes, and
+ * cope with the failure. A "user." attribute is the program's data, so it also causes a warning. */
 long call_set_xattr(struct thread *t)
 {
   char name[PATH_MAX];

@@ -1,4 +1,5 @@
-/* Calls that make, remove or rename files. None of them reaches the kernel: they change only the node's own. */
+/* Calls that create, remove or rename files. None of them reaches the kernel: they change only the
+ * node's own files. */
 #include "supervisor/files/files.h"
 
 #include "supervisor/files/rules.h"
@@ -13,9 +14,9 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-enum { NO_REPLACE = 1, EXCHANGE = 2 }; /* the flags of renameat2 that we have */
+enum { NO_REPLACE = 1, EXCHANGE = 2 }; /* the flags of renameat2 that we support */
 
-/* Resolves the path of something new. */
+/* Resolves the path of a file to be created. Returns -EEXIST if the name is taken. */
 static int find_free(const struct thread *t, long at, long address, struct place *p)
 {
   const int error = place_find(t, at, address, AT_SYMLINK_NOFOLLOW, p);
@@ -64,7 +65,8 @@ long call_symlink(struct thread *t)
   return write(p.own->fd, target, strlen(target)) < 0 ? -ENOSPC : 0;
 }
 
-/* Whether what is at a place may go, for a call that expects a folder or not. Returns 0, or -errno. */
+/* Checks whether the file at a place may be removed or replaced. `expects_folder` says whether the
+ * call is meant for a folder. Returns 0, or -errno. */
 static int check_removal(const struct thread *t, const struct place *p, int expects_folder)
 {
   if (place_is_special(p) || place_check_folder(p) != 0)
@@ -113,7 +115,7 @@ long call_link(struct thread *t)
   return 0;
 }
 
-/* Makes something the node's own, so that it can move to a path. */
+/* Checks that a file may be renamed to `to`, and makes it the node's own. Returns 0, or -errno. */
 static int prepare_move(const struct thread *t, struct place *from, const char *to)
 {
   if (tree_below(to, from->path) != NULL)
@@ -125,7 +127,7 @@ static int prepare_move(const struct thread *t, struct place *from, const char *
   return place_own(t, from, 0);
 }
 
-/* A working folder moves with its files. */
+/* Renames a path in the tree, and updates the working folders that are within it. */
 static void move(const char *from, const char *to)
 {
   char path[2 * PATH_MAX];
@@ -146,7 +148,8 @@ static void trace_move(const char *from, const char *to)
 
 static int exchange(const struct thread *t, struct place *one, struct place *other)
 {
-  static const char aside[] = "aside"; /* no path of the program is relative */
+  /* A temporary name; it cannot clash, since all other paths are absolute. */
+  static const char aside[] = "aside";
   int error = other->mode == 0 ? -ENOENT : prepare_move(t, one, other->path);
   if (error == 0)
     error = prepare_move(t, other, one->path);

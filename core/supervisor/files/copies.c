@@ -44,7 +44,8 @@ static int overlaps_itself(const struct copying *c, size_t count)
   return distance < (off_t)count && distance < from->st_size - position_of(&c->from);
 }
 
-/* The kernel's own call would refuse to copy between a real file and one in our memory. */
+/* Emulates copy_file_range. The kernel would refuse to copy between a real file and a file in our
+ * memory. */
 static ssize_t copy_range(struct copying *c, size_t count)
 {
   static char piece[PIECE_BYTES];
@@ -88,7 +89,7 @@ static size_t available(const struct copying_side *from, size_t count)
   return rest <= 0 ? 0 : (size_t)rest < count ? (size_t)rest : count;
 }
 
-/* Returns the bytes that it has copied, or -errno. */
+/* Copies up to PIECE_BYTES. Returns the number of bytes copied, or -errno. */
 static long copy_piece(const struct thread *t, struct copying *c)
 {
   const size_t rest = c->count - t->moved;
@@ -128,7 +129,8 @@ static long wait_for_side(struct thread *t, const struct copying *c)
 long copies_run(struct thread *t, struct copying *c)
 {
   long n;
-  if (S_ISCHR(c->from.d.file.st_mode)) /* it might be real random bits; programs then read it */
+  /* A device might give real random bits; programs fall back to read. */
+  if (S_ISCHR(c->from.d.file.st_mode))
     return -EINVAL;
   const int is_short = c->kind != COPYING_SENDFILE && c->kind != COPYING_FILE_RANGE;
   node.must_poll = 1;

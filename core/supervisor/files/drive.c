@@ -94,7 +94,7 @@ void drive_evict_all(void)
     drive_evict(c, 0, INT64_MAX);
 }
 
-/* An entry before a power failure. */
+/* The state of an entry before a power failure. */
 struct sighting {
   const struct entry *entry;
   const struct content *content;

@@ -1,4 +1,5 @@
-/* drive.h - the node's files as the host of a volume (disk/volume.h), and what befalls all of them. */
+/* drive.h - connects the node's files to a volume (disk/volume.h), and applies the faults that
+ * affect the whole disk. */
 #ifndef HEARSAY_SUPERVISOR_FILES_DRIVE_H
 #define HEARSAY_SUPERVISOR_FILES_DRIVE_H
 
@@ -8,15 +9,17 @@
 /* Call this once, before any file is made. */
 void drive_install(void);
 
-/* Evicts the pages that failed syncs have left, in a range of a file or in all files. */
+/* Evicts the cached pages that failed syncs have left in a range of a file. */
 void drive_evict(struct content *c, off_t at, off_t end);
+/* Evicts the cached pages that failed syncs have left in any file. */
 void drive_evict_all(void);
 
-/* Decides what survives a power failure, and notes what does not. All processes must have ended.
- * Returns the number of changes that it has undone, of bytes and of names. */
+/* Simulates a power failure, and adds a note for each loss. All processes must have ended. Returns
+ * the number of changes, to data and to names, that were undone. */
 size_t drive_lose_power(uint64_t seed, int leaves_zeros);
 
-/* Notes the file that it has changed, if any. Then the program must not run on. */
+/* Damages a file that matches `pattern`, if there is any, and adds a note with its path. The
+ * program must not continue to run afterwards. */
 void drive_damage(struct disk_damage damage, const char *pattern);
 
 #endif

@@ -1,4 +1,5 @@
-/* execve and execveat. The kernel runs them, but it cannot find a file of the node's own by its name. */
+/* execve and execveat. The kernel runs these calls, but it cannot find the node's own files by
+ * their names, so we rewrite the path. */
 #include "supervisor/files/files.h"
 
 #include "supervisor/files/inputs.h"
@@ -17,11 +18,11 @@ enum {
   LINE_BYTES = 256, /* of a #! line, as in Linux */
   MAX_INTERPRETERS = 4,
   MAX_WORDS = 128,
-  WORDS_AT = LINE_BYTES, /* the offsets of what we lend */
+  WORDS_AT = LINE_BYTES, /* offsets in the buffer of shared_pages_lend_at */
   SCRIPT_AT = WORDS_AT + MAX_WORDS * sizeof(long)
 };
 
-/* The addresses of two lists of strings. */
+/* The addresses of the program's argv and envp. */
 struct exec_request {
   long words_at, environment_at;
 };
@@ -69,13 +70,15 @@ static long exec_own(const struct thread *t, struct exec_request r, const struct
     return -EACCES;
   if (pread(p->own->fd, head, sizeof head - 1, 0) > 2 && strncmp(head, "#!", 2) == 0)
     return exec_script(t, r, p, head + 2);
-  /* The path has our pid, and ends up on the new stack. Slashes give it a fixed length. */
+  /* The path contains our real pid, and is copied to the new stack. We pad it with slashes to a
+   * fixed length, so that the stack's layout is the same in every run. */
   (void)snprintf(path, sizeof path, "%*.*s", LENGTH, LENGTH, place_real_path(t, p, real));
   memset(path, '/', strspn(path, " "));
   return exec_instead(t, r, shared_pages_lend(path), r.words_at);
 }
 
-/* An argument that names a real file may be the script of an interpreter. */
+/* Reports the arguments that name real files as code that the run depends on, since they may be the
+ * script of an interpreter. */
 static void note_arguments(const struct thread *t, struct exec_request r)
 {
   struct place p;
@@ -88,7 +91,8 @@ static void note_arguments(const struct thread *t, struct exec_request r)
   }
 }
 
-/* Moves from a script to its interpreter; resolving that path notes it. Returns 0 if there is none. */
+/* Replaces the place of a script with the place of its interpreter. Resolving the interpreter's
+ * path records it as an input. Returns 0 if there is no interpreter. */
 static int go_to_interpreter(const struct thread *t, struct place *p)
 {
   char real[PATH_MAX], line[LINE_BYTES] = {0};
@@ -102,7 +106,8 @@ static int go_to_interpreter(const struct thread *t, struct place *p)
   return is_script && place_resolve(t, AT_FDCWD, name, 0, p) == 0;
 }
 
-/* The kernel opens the interpreter of a script without a system call. */
+/* Records the interpreters of a script as inputs. We would miss them otherwise, since the kernel
+ * opens them without a system call. */
 static void note_interpreters(const struct thread *t, const struct place *script)
 {
   struct place p = *script;

@@ -41,7 +41,8 @@ struct content *fifos_content_of(const struct stat *file)
   return NULL;
 }
 
-/* Returns the handle, or -errno. On the way it frees those that have no name any more. */
+/* Returns the handle of the real FIFO behind `c`, or -errno. It creates that FIFO if necessary.
+ * While searching, it frees FIFOs that no longer have a name. */
 static int handle_of(struct content *c)
 {
   for (struct fifo **at = &fifos; *at != NULL;) {
@@ -62,7 +63,7 @@ static int handle_of(struct content *c)
   return handle;
 }
 
-/* Returns the program's descriptor, or -errno. */
+/* Opens a FIFO in the program without blocking. Returns the program's descriptor, or -errno. */
 static long open_at_once(struct thread *t, struct content *c, int flags)
 {
   char path[64];
@@ -77,7 +78,8 @@ static long open_at_once(struct thread *t, struct content *c, int flags)
   return fd;
 }
 
-/* An empty pipe is at its end unless it has a writer. tee tells which, and takes nothing. */
+/* Returns whether an empty pipe has a writer. Without a writer, tee reports the end of the file.
+ * Unlike read, tee consumes no data. */
 static int has_writer(int copy)
 {
   int ends[2];
@@ -102,7 +104,7 @@ static long wait_for_other_end(struct thread *t, struct content *c, long fd)
   return result;
 }
 
-/* A reader has its descriptor while it waits, so that a writer finds it. */
+/* A reader keeps its descriptor open while it waits, so that a writer's open succeeds. */
 long fifos_open(struct thread *t, struct content *c, int flags)
 {
   const long fd = t->fifo != NULL && t->fifo_fd >= 0 ? t->fifo_fd : open_at_once(t, c, flags);

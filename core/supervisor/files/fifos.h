@@ -1,16 +1,17 @@
-/* fifos.h - named pipes among the node's own files. Each has a real one behind it: see handles.h. */
+/* fifos.h - named pipes among the node's own files. A real FIFO backs each of them: see
+ * handles.h. */
 #ifndef HEARSAY_SUPERVISOR_FILES_FIFOS_H
 #define HEARSAY_SUPERVISOR_FILES_FIFOS_H
 
 #include "supervisor/files/tree.h"
 
-/* Forgets the real ones of the last start, with their bytes. */
+/* Closes the real FIFOs of the previous start, and so discards their bytes. */
 void fifos_reset(void);
 
-/* The handler of an open, which may wait for the other end. */
+/* Handles an open of a FIFO. The call may have to wait until the other end is opened. */
 long fifos_open(struct thread *t, struct content *c, int flags);
 
-/* The FIFO behind a descriptor, from its fstat; or NULL. */
+/* Returns the FIFO behind a descriptor, from its fstat; or NULL. */
 struct content *fifos_content_of(const struct stat *file);
 
 #endif

@@ -12,10 +12,10 @@
 
 /* --- io.c: reads and writes --------------------------------------------- */
 
-/* 0 for the node's stdout, 1 for its stderr, and -1 for any other file. */
+/* Returns 0 for the node's stdout, 1 for its stderr, and -1 for any other file. */
 int io_stream_of(const struct stat *file);
 
-/* Makes one of these longer, and returns the new bytes. */
+/* Extends the buffer of stdout (0) or stderr (1) by `count` bytes, and returns their address. */
 char *io_extend_output(int stream, size_t count);
 
 long io_read(struct thread *t, const struct transfer *x, const struct descriptor *d);
@@ -24,17 +24,18 @@ long call_close(struct thread *t);
 
 /* --- storage.c: the bytes of the node's own files ----------------------- */
 
-/* The handler of a write to a regular file. */
+/* Handles a write to a regular file. */
 long storage_write(struct thread *t, const struct transfer *x, const struct descriptor *d);
 
-/* Prepares a write that we make through our copy of a descriptor. Returns how many of the bytes there
- * is room for, or -errno. */
+/* Prepares a write that we make through our copy of a descriptor. Returns how many of the `count`
+ * bytes fit on the disk, or -errno. */
 long storage_prepare(int copy, off_t at, size_t count);
 
-/* Ends a call that has so written t->moved bytes. It waits for the disk if the file has O_DSYNC. */
+/* Ends a call that has written t->moved bytes after storage_prepare. The call waits for the disk if
+ * the file has O_DSYNC. */
 long storage_end_write(struct thread *t, const struct descriptor *d);
 
-/* The blocks that a full disk has. */
+/* Returns the number of blocks that are still free while the disk is full. */
 int64_t storage_free_blocks(void);
 
 /* Returns 0 if there is room for a new folder, or -ENOSPC. */
@@ -52,7 +53,8 @@ long call_madvise(struct thread *t);
 
 /* --- syncs.c ------------------------------------------------------------ */
 
-/* Takes the time of a sync, and lets the syncs go on that no longer hang. */
+/* Stores the duration of a sync for this turn, and resumes the hanging syncs whose fault has
+ * ended. */
 void syncs_begin_turn(const struct turn_head *head);
 
 /* Begins the sync of a descriptor. */
@@ -61,7 +63,8 @@ long syncs_begin(struct thread *t, const struct descriptor *d, int is_data_only)
 /* Begins the sync of a range of a file that was just written. */
 long syncs_begin_range(struct thread *t, int fd, struct content *own, struct volume_sync range);
 
-/* Goes on with a call that waits for the disk, as t->sync says. Its result is t->moved. */
+/* Continues a call that waits for the sync in t->sync. Returns CALL_PARK until the sync ends, and
+ * then t->moved, or -EIO. */
 long syncs_await(struct thread *t);
 
 long call_msync(struct thread *t);
@@ -69,13 +72,15 @@ long call_sync(struct thread *t);
 
 /* --- copies.c and locks.c ----------------------------------------------- */
 
-/* The thread watches the two descriptors of the request, and no others. */
+/* Runs a call such as sendfile. The thread must be watching the two descriptors of the request, and
+ * no others. */
 long copies_run(struct thread *t, struct copying *c);
 
 long call_flock(struct thread *t);
 
-/* The commands of fcntl that ask for the holder of a lock, and that wait for one. */
+/* Handles F_GETLK and F_OFD_GETLK, and reports the lock's holder by its virtual pid. */
 long locks_report_holder(struct thread *t, int fd, int command, long lock_at);
+/* Handles F_SETLKW and F_OFD_SETLKW, which wait for a lock. */
 long locks_wait(struct thread *t, int fd, int command, long lock_at);
 
 /* --- lookups.c: calls that open files or look at them ------------------- */

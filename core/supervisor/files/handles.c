@@ -11,7 +11,8 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-/* Without a socket it makes a FIFO. */
+/* Binds `socket` to a temporary file, or creates a FIFO if `socket` is -1. Returns the handle, or
+ * -errno. */
 static int make(int socket, int number)
 {
   char folder[64];

@@ -1,5 +1,6 @@
-/* handles.h - real sockets and FIFOs behind the node's own. The kernel needs a file for each. We remove
- * that at once, and only our descriptor, the handle, still leads there. */
+/* handles.h - the real sockets and FIFOs behind the node's own. The kernel needs a real file for
+ * each of them. We unlink that file at once, so it can be reached only through our descriptor, the
+ * handle. */
 #ifndef HEARSAY_SUPERVISOR_FILES_HANDLES_H
 #define HEARSAY_SUPERVISOR_FILES_HANDLES_H
 
@@ -7,8 +8,9 @@
 
 #define HANDLES_FOLDERS P_tmpdir "/hearsay-socket-"
 
-/* These return the handle, or -errno. The real name of the socket ends with "/" and the number. */
+/* Binds a socket to a real name that ends with "/" and `number`. Returns the handle, or -errno. */
 int handles_bind(int socket, int number);
+/* Creates a real FIFO. Returns the handle, or -errno. */
 int handles_make_fifo(void);
 
 #endif

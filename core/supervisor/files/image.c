@@ -22,7 +22,7 @@ struct extent {
 };
 
 static int image = -1;
-static struct map contents; /* that were written or read so far, by the inode of their record */
+static struct map contents; /* the contents saved or loaded so far, by their record's inode */
 
 static void close_image(void)
 {

@@ -6,7 +6,7 @@
 /* Writes the files, folders and links into an empty file. Ends the run if it cannot. */
 void image_save(const char *path);
 
-/* Adds them to an empty tree. Ends the run if it cannot. */
+/* Loads the files, folders and links of an image into an empty tree. Ends the run if it cannot. */
 void image_load(const char *path);
 
 #endif

@@ -5,7 +5,7 @@
 
 enum { FIRST_INODE = 10000 };
 
-static struct map numbers; /* in place of pointers */
+static struct map numbers; /* maps real inodes to virtual inodes, which are cast to pointers */
 static uintptr_t count;
 
 void inodes_reset(void)

@@ -7,10 +7,12 @@
 
 void inodes_reset(void);
 
-/* Numbers them in the order in which the program asks. */
+/* Returns the inode number that the program sees for a real inode. Numbers are assigned in the
+ * order in which the program first asks for them. */
 ino_t inodes_translate(ino_t real);
 
-/* The same within the target of a link in /proc, such as "socket:[7]". Other targets stay. */
+/* Translates the inode number in the target of a /proc link, such as "socket:[7]" or "pipe:[7]".
+ * Other targets are left unchanged. */
 void inodes_translate_link(char *target, size_t room);
 
 #endif

@@ -23,7 +23,8 @@ int inputs_are_recorded(void)
   return is_recording;
 }
 
-/* Two changes within one tick of a file system's clock leave the same stamp. */
+/* Returns whether a file has changed too recently for its stamp to be trusted. A second change
+ * within the same tick of the file system's clock would leave the same stamp. */
 static int is_too_new(const struct stat *file)
 {
   struct timespec now = {0};
@@ -42,7 +43,7 @@ static void note(const char *path, int is_listed)
   const uint64_t key = hash_bytes(path, strlen(path), (uint64_t)is_listed);
   if (map_get(&noted, key) != NULL)
     return;
-  (void)map_set(&noted, key, &noted); /* out of memory only repeats the note */
+  (void)map_set(&noted, key, &noted); /* if memory runs out, the note is merely repeated */
 
   const char *aspect = "identity";
   int64_t stamp = 0;

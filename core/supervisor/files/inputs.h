@@ -3,14 +3,15 @@
 #ifndef HEARSAY_SUPERVISOR_FILES_INPUTS_H
 #define HEARSAY_SUPERVISOR_FILES_INPUTS_H
 
-/* Begins or ends the recording. Without it, the functions below do nothing. */
+/* Turns the recording on or off. While it is off, the functions below record nothing. */
 void inputs_record(int is_on);
 int inputs_are_recorded(void);
 
-/* The program is about to learn what is at a real path, if anything. The root's path is empty. */
+/* Records that the program looks up a real path, whether or not a file exists there. The root's
+ * path is the empty string. */
 void inputs_note_lookup(const char *path);
 
-/* It is about to list a real folder. */
+/* Records that the program lists a real folder. */
 void inputs_note_listing(const char *path);
 
 #endif

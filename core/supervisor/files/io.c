@@ -104,8 +104,8 @@ static long take_output(const struct thread *t, const struct transfer *x, int st
   return (long)b->total;
 }
 
-/* A log file is gone after the run, so its text goes to stderr too. It ends with a newline there,
- * since stderr may have statements of the program. */
+/* Copies a write to a log file to stderr, since the file is gone after the run. The copy always
+ * ends with a newline, since the program may also write its own lines to stderr. */
 static void copy_to_stderr(const struct thread *t, const struct buffers *b)
 {
   static char text[MAX_LOGGED_BYTES];
@@ -141,7 +141,8 @@ long io_write(struct thread *t, const struct transfer *x, const struct descripto
   return streams_write(t, x, d);
 }
 
-/* The call may close stdout or stderr, or a descriptor with quick reads. They take no shortcut any more. */
+/* The call may close stdout, stderr or a descriptor with quick reads, so it turns off the shortcuts
+ * for the affected descriptors. */
 long call_close(struct thread *t)
 {
   const int fd = t->number == SYS_close ? (int)t->args[0] : -1;

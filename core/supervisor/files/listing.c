@@ -1,7 +1,8 @@
 /* The listing of a folder: its real files and the node's own.
  *
- * Names come in the order of a hash, and the position of a descriptor is the next hash. So the order
- * is the same on any file system, and removing files while listing them skips none. */
+ * Names come in the order of a hash, and a descriptor's position is derived from the hash of the
+ * last name that it returned. So the order is the same on any file system, and removing files while
+ * listing them skips none. */
 #include "supervisor/files/files.h"
 
 #include "base/hash.h"
@@ -20,7 +21,7 @@
 /* The kernel's struct linux_dirent64. */
 struct record {
   uint64_t inode;
-  int64_t next; /* the position after it */
+  int64_t next; /* the descriptor's position after this record */
   unsigned short bytes;
   unsigned char type;
   char name[NAME_MAX + 1];
@@ -44,7 +45,8 @@ static void add(struct bytes *all, const char *name, uint64_t inode, unsigned ty
   memcpy(node_extend(all, sizeof r), &r, sizeof r);
 }
 
-/* The simulator's store appears in its working folder with the first run. */
+/* Returns whether a name is the simulator's folder `store`. Listings omit it, since it appears only
+ * with the first run, and would make later runs differ. */
 static int is_store(const char *folder, const char *name)
 {
   char ours[PATH_MAX];
@@ -52,7 +54,8 @@ static int is_store(const char *folder, const char *name)
          strcmp(ours, folder) == 0;
 }
 
-/* Other programs of the machine fill these, so a server lists only its own files there. */
+/* Returns whether a folder is for temporary files. Other programs on the machine fill such folders,
+ * so a server lists only its own files there. */
 static int is_temporary(const char *folder)
 {
   static const char *const folders[] = {"/tmp", "/var/tmp", "/dev/shm", "/run", "/run/lock"};
@@ -82,7 +85,8 @@ static void add_real(const struct thread *t, struct bytes *all, const struct pla
   (void)closedir(real);
 }
 
-/* Adds the folders in /proc that are named by ids: of all processes, or of the threads of one. */
+/* Adds the entries that are named by ids: the processes in /proc, or the threads in a process's
+ * folder `task`. */
 static void add_ids(const struct thread *t, struct bytes *all, const char *folder)
 {
   const struct proc_path in_proc = proc_split(t, folder);
@@ -104,7 +108,7 @@ static int compare(const void *left, const void *right)
   return a->next != b->next ? (a->next > b->next) - (a->next < b->next) : strcmp(a->name, b->name);
 }
 
-/* The records are valid until the next use. */
+/* Returns the sorted records of a folder. They are valid until the next call. */
 static struct listing list(const struct thread *t, const struct place *p)
 {
   static struct bytes all;
@@ -131,11 +135,11 @@ int listing_is_empty(const struct thread *t, const struct place *folder)
   return list(t, folder).count == 2;
 }
 
-/* Packs the records after a position, as many as fit. Those with one hash stay together. Returns the
- * new position. */
+/* Packs as many of the records after `position` as fit in `room`. Records with the same hash are
+ * never split between calls. Returns the new position. */
 static int64_t pack(struct listing l, int64_t position, size_t room, struct bytes *to)
 {
-  size_t whole = 0; /* bytes up to the last record of a hash */
+  size_t whole = 0; /* the bytes up to the end of the last complete group of equal hashes */
   for (size_t i = 0; i < l.count; i++) {
     const struct record *r = &l.records[i];
     if (r->next <= position)

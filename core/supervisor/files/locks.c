@@ -15,7 +15,8 @@
 #include <sys/file.h>
 #include <sys/syscall.h>
 
-/* A lock on a real file would reach other nodes, and other runs. */
+/* Makes a file the node's own before it is locked, since a lock on a real file would affect other
+ * nodes and other runs. */
 static void make_own(struct thread *t, int fd, int would_wait)
 {
   struct place p;

@@ -26,7 +26,8 @@
 
 /* --- open --------------------------------------------------------------- */
 
-/* Real devices, pipes and sockets lead out of the node. Null, zero, full and random do not. */
+/* Returns whether the program may open this real file directly. Real devices, pipes and sockets
+ * lead out of the node, but /dev/null, zero, full and random do not. */
 static int is_harmless(const struct thread *t, const struct place *p, int is_writing)
 {
   struct stat file;
@@ -40,7 +41,8 @@ static int is_harmless(const struct thread *t, const struct place *p, int is_wri
          minor(file.st_rdev) <= 9 && minor(file.st_rdev) != 4;
 }
 
-/* `wanted` has R_OK, W_OK and X_OK. The program is the owner of its own files. */
+/* Checks `wanted`, a combination of R_OK, W_OK and X_OK, against the owner's bits of a mode, since
+ * the program owns the node's files. Returns 0, or -EACCES. */
 static int check_access(mode_t mode, int wanted)
 {
   const int allowed = (int)(mode >> 6 & 7);
@@ -129,8 +131,9 @@ static long open_real(struct thread *t, const struct place *p, int flags)
   return inject_call(t, SYS_openat, (long[6]){AT_FDCWD, path, flags & ~(O_CREAT | O_EXCL)});
 }
 
-/* A file that the program makes is a message to whoever looks for it, even without a write. Loggers
- * open their files for reading too, so that alone is no search. */
+/* Reports an open to usage.h. Creating a file counts as a write, since its mere existence can
+ * signal something to another node. O_RDWR does not count as looking for a file, since loggers open
+ * their files that way. */
 static void note_open(const struct place *p, int flags)
 {
   const int is_read = p->own != NULL && S_ISREG(p->mode) && (flags & O_ACCMODE) == O_RDONLY;
@@ -174,8 +177,8 @@ static struct timespec timespec_of(int64_t ns)
   return (struct timespec){(ns - rest) / SECOND, rest};
 }
 
-/* Replaces what differs from run to run. A real file keeps the time of its last change, by which
- * programs tell whether a cache is fresh. */
+/* Replaces the fields of a stat that would differ from run to run. A real file keeps its
+ * modification time, which programs use to tell whether a cache is fresh. */
 static void settle(struct stat *file, int is_special)
 {
   const struct content *own =
@@ -189,14 +192,14 @@ static void settle(struct stat *file, int is_special)
   } else if (!S_ISREG(file->st_mode) || file->st_nlink == 0 || is_special) {
     file->st_mtim = (struct timespec){0};
   }
-  if (own != NULL && own->original_inode != 0) { /* it is still the same file */
+  if (own != NULL && own->original_inode != 0) { /* a copy keeps the identity of the real file */
     file->st_dev = own->original_device;
     file->st_ino = own->original_inode;
   }
   if (own == NULL && (S_ISSOCK(file->st_mode) || S_ISFIFO(file->st_mode)))
     file->st_ino = inodes_translate(file->st_ino);
   if (own != NULL)
-    file->st_blksize = VOLUME_PAGE; /* a memfd has the size of a page there */
+    file->st_blksize = VOLUME_PAGE; /* a memfd would report the machine's page size */
   if (own != NULL && node.is_server) {
     file->st_uid = node_user();
     file->st_gid = node_group();
@@ -219,7 +222,7 @@ static int stat_fd(struct thread *t, long fd, struct stat *file)
   return 0;
 }
 
-/* As place_need, but it notes a missing file. */
+/* Like place_need, but also reports a missing file to the simulator. */
 static int ask_for(const struct thread *t, const struct path_request *r, struct place *p)
 {
   const int error = place_find(t, r->fd, r->path_at, r->flags, p);
@@ -340,8 +343,8 @@ long call_readlink(struct thread *t)
 
 /* --- the working folder ------------------------------------------------- */
 
-/* In a folder of the node's own, the kernel's working folder stays behind. Then all relative paths
- * are diverted. */
+/* The kernel cannot enter a folder of the node's own, so its working folder then stays unchanged,
+ * and we divert all relative paths. */
 long call_chdir(struct thread *t)
 {
   struct place p;

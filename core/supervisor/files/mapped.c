@@ -20,7 +20,8 @@ static void copy_to_image(const struct content *c, off_t at, off_t end)
   }
 }
 
-/* We hear of a write before the kernel makes it, so the image gets its bytes later. */
+/* Copies the range of the latest write call into the image. This has to happen late, since we see a
+ * write before the kernel performs it. */
 static void update_image(struct content *c)
 {
   if (c->stale_end == c->stale_at)
@@ -32,7 +33,7 @@ static void update_image(struct content *c)
   c->stale_at = c->stale_end = 0;
 }
 
-/* A hole in the file was never written. */
+/* Holes in the file are skipped, since they were never written. */
 void mapped_compare(struct content *c, off_t at, off_t end)
 {
   char now[PAGE], before[PAGE];

@@ -5,8 +5,9 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-/* The bits are kept in the open file itself, so that dup and fork share them. They hide in the number
- * of its signal for asynchronous I/O, which a regular file never sends. */
+/* The error bits are kept in the open file itself, so that dup and fork share them. We encode them
+ * in its signal number for asynchronous I/O (F_SETSIG), since a regular file never sends that
+ * signal. */
 enum { ERRORS = VOLUME_FILE_ERROR | VOLUME_DISK_ERROR, SIGNAL_BASE = 60 };
 
 unsigned open_files_errors(int copy)

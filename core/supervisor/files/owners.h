@@ -7,8 +7,9 @@
 
 #include <fcntl.h>
 
-/* These take and give the ids that the program sees. They return 0, or -errno. */
+/* Sets the owner of a descriptor, given by its virtual id. Returns 0, or -errno. */
 int owners_set(const struct descriptor *d, struct f_owner_ex owner);
+/* Gets the owner of a descriptor, with its virtual id. Returns 0, or -errno. */
 int owners_get(const struct descriptor *d, struct f_owner_ex *owner);
 
 #endif

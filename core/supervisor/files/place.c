@@ -25,8 +25,8 @@ static int has_last_name(const char *path, const char *name)
   return slash != NULL && strcmp(slash + 1, name) == 0;
 }
 
-/* Any run of a Python program, also in real time, may write its caches. Those of installed
- * libraries stay, since a start takes a second without them. */
+/* Python's caches are hidden, since any run of the program, even in real time, may write them. The
+ * caches of installed libraries stay visible, since a start takes a second without them. */
 static int is_python_cache(const char *path)
 {
   return has_last_name(path, "__pycache__");
@@ -71,7 +71,8 @@ char *place_real_path(const struct thread *t, const struct place *p, char to[PAT
 
 /* --- resolving ---------------------------------------------------------- */
 
-/* Finds out what is at p->path. Nothing real is in a folder of the node's own. */
+/* Finds out what is at p->path, and fills in the place. A folder that the node has created contains
+ * no real files. */
 static int look(const struct thread *t, struct place *p, int is_in_own_folder)
 {
   char real[PATH_MAX];
@@ -119,7 +120,8 @@ static int go_down(const struct thread *t, struct place *p, struct slice name)
   return look(t, p, place_is_all_own(p));
 }
 
-/* The content that a link in /proc leads to, or NULL. `file` gets what is there. */
+/* Returns the content that a link in /proc leads to, or NULL. `file` receives the stat of the
+ * link's target. */
 static struct content *behind_link(const char *real, struct stat *file)
 {
   if (stat(real, file) != 0) {
@@ -156,8 +158,8 @@ long place_read_link(const struct thread *t, const struct place *p, char to[PATH
   return (long)strlen(to);
 }
 
-/* A link in /proc may lead to a pipe or a removed file, which has no other path. Then the place
- * stays, and gets the mode of that file. */
+/* Returns whether a link in /proc leads to a file without a path, such as a pipe or a removed file.
+ * If so, the place keeps the link's path, and gets the mode of that file. */
 static int is_dead_end(const struct thread *t, struct place *p)
 {
   char real[PATH_MAX], target[2];
@@ -176,7 +178,8 @@ static int is_dead_end(const struct thread *t, struct place *p)
       (file.st_nlink > 0 && readlink(real, target, sizeof target) > 0 && target[0] == '/'))
     return 0;
   p->mode =
-    file.st_mode & S_IFMT ? file.st_mode : file.st_mode | S_IFSOCK; /* an eventfd has none */
+    /* An eventfd has no file type. */
+    file.st_mode & S_IFMT ? file.st_mode : file.st_mode | S_IFSOCK;
   return 1;
 }
 

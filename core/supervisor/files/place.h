@@ -10,8 +10,8 @@ struct place {
   char path[PATH_MAX]; /* absolute and without links; empty for the root */
   mode_t mode;         /* 0: nothing is there */
   struct content *own; /* NULL unless it is one of the node's own files */
-  int is_diverted;     /* the kernel would not get here by the program's path */
-  int has_slash;       /* that path ends with one, so it must be a folder */
+  int is_diverted;     /* the kernel would not find this file by the program's path */
+  int has_slash;       /* the program's path ends with a slash, so it must name a folder */
 };
 
 /* Resolves the path at an address, from the folder `at` (or AT_FDCWD). `flags` may have
@@ -19,13 +19,14 @@ struct place {
  * -errno. */
 int place_find(const struct thread *t, long at, long address, long flags, struct place *p);
 
-/* The same for a path in our own memory. */
+/* Like place_find, but for a path in the supervisor's memory. */
 int place_resolve(const struct thread *t, long at, const char *path, long flags, struct place *p);
 
 /* As place_find, but a missing last name is -ENOENT. */
 int place_need(const struct thread *t, long at, long address, long flags, struct place *p);
 
-/* The place of a descriptor. That of a pipe or a removed file is in /proc. Returns 0, or -errno. */
+/* Finds the place of a descriptor. The place of a pipe or a removed file is its link in /proc.
+ * Returns 0, or -errno. */
 int place_of_fd(const struct thread *t, long fd, struct place *p);
 
 /* Writes a path by which we and the program can open the place. Returns `to`. */
@@ -34,26 +35,27 @@ char *place_real_path(const struct thread *t, const struct place *p, char to[PAT
 /* Reads the target of a link, without a zero at its end. Returns its length, or -errno. */
 long place_read_link(const struct thread *t, const struct place *p, char to[PATH_MAX]);
 
-/* Whether a real file is hidden, because it differs from run to run. */
+/* Returns whether a real file is hidden, because it differs from run to run. */
 int place_is_hidden(const struct thread *t, const char *path);
 
-/* Whether the place is in /proc, /sys or /dev, where a program cannot make files. */
+/* Returns whether the place is in /proc, /sys or /dev, where a program cannot make files. */
 int place_is_special(const struct place *p);
 
-/* Whether the place is a folder without real files. */
+/* Returns whether the place is a folder without real files. */
 int place_is_all_own(const struct place *p);
 
 /* Tells the simulator that the run depends on the code at a place, if that is a real file. */
 void place_note_program(const struct place *p);
 
-/* Returns 0 if the program may make or remove a name at a place, or -EACCES. It may in any real
- * folder, since it changes only its own view. */
+/* Returns 0 if the program may create or remove the name at a place, or else -EACCES. Any real
+ * folder allows this, since the program changes only its own view of the folder. */
 int place_check_folder(const struct place *p);
 
-/* Makes something empty at a place. Returns 0, or -errno. */
+/* Creates an empty file of the type in `mode` at a place. Returns 0, or -errno. */
 int place_make(const struct thread *t, struct place *p, mode_t mode);
 
-/* The same for something that the program makes, which inotify reports. */
+/* Like place_make, but for a file that the program creates: it also checks the folder's
+ * permissions, and reports the event to inotify. */
 int place_create(const struct thread *t, struct place *p, mode_t mode);
 
 /* Makes a real file, folder or link the node's own, with a copy of its bytes unless `is_emptied`.

@@ -212,7 +212,8 @@ static void write_udp(int fd, const struct thread *t)
 
 /* --- what is shown ------------------------------------------------------ */
 
-/* With neither `write` nor `text`, it is the real file, and all below it. */
+/* A path that the program may see. If it has neither `write` nor `text`, the program sees the real
+ * file, and everything below it. */
 struct shown {
   const char *path;
   void (*write)(int fd, const struct thread *owner);

@@ -13,16 +13,18 @@
 struct proc_path {
   const struct thread *owner; /* NULL: the path is not in such a folder */
   const char *rest;           /* such as "/fd/1", or "" */
-  int has_ids;                /* so the kernel cannot follow it */
+  int has_ids;                /* the path has virtual ids, so the kernel cannot follow it */
 };
 
-/* All paths are absolute, and as the thread `t` sees them. */
+/* Splits a path in /proc into its owner and the rest. In this file, all paths are absolute, and as
+ * the thread `t` sees them. */
 struct proc_path proc_split(const struct thread *t, const char *path);
 
-/* Whether a path is below /proc or /sys, and hidden. */
+/* Returns whether a path is below /proc or /sys, and hidden. */
 int proc_is_hidden(const struct thread *t, const char *path);
 
-/* Tells the user of a hidden file, now or if the program ends by it. Returns -ENOENT. */
+/* Refuses an open of a hidden file, and returns -ENOENT. The user gets a warning, either now or
+ * only if the program ends because of the refusal. */
 int proc_refuse(const struct thread *t, const char *path);
 
 /* Replaces the real ids in a path with those that the program sees. */
@@ -32,7 +34,8 @@ void proc_hide_ids(char path[PATH_MAX]);
  * no such link. */
 int proc_read_link(const struct thread *t, const char *path, char to[PATH_MAX]);
 
-/* Returns a descriptor of ours with the text of a file that is made up, or -1 for any other. */
+/* If `path` is a file that we make up, returns a descriptor of ours with its text. Otherwise
+ * returns -1. */
 int proc_make_up(const struct thread *t, const char *path);
 
 /* Sets the function that writes the rows of /proc/net/tcp and /proc/net/udp. */

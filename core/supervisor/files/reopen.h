@@ -8,7 +8,8 @@
 /* Notes that a content has taken the place of a real file. */
 void reopen_later(const char *path, const struct stat *real, struct content *c);
 
-/* Replaces such descriptors in the process of a thread that has stopped at a call. */
+/* Points the stale descriptors of a thread's process at the node's copies. The thread must be
+ * stopped at a call. */
 void reopen_stale_files(struct thread *t);
 
 #endif

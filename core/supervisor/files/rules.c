@@ -13,7 +13,7 @@ void rules_begin_turn(struct slice rules)
   all.length = 0;
   tree_need(bytes_append_slice(&all, rules));
   if (disk_is_full(rules) && !tree_volume.is_full)
-    open_files_free_removed(); /* that space is gone too */
+    open_files_free_removed(); /* before the disk fills, so that their blocks are not freed later */
   volume_set_full(&tree_volume, disk_is_full(rules));
 }
 
@@ -49,7 +49,7 @@ enum disk_outcome rules_begin_call_at(const char *path, enum disk_call call)
   return outcome;
 }
 
-/* Finding the path is slow. */
+/* Finding the path is slow, so it is skipped if there are no rules. */
 enum disk_outcome rules_begin_call(const struct content *c, enum disk_call call)
 {
   return rules_exist() ? rules_begin_call_at(rules_path_of(c), call) : DISK_WORKS;

@@ -21,7 +21,8 @@
 enum { MAX_FILE_BYTES = 1 << 30, BLOCK_BYTES = 512 }; /* holes do not count */
 #define MAX_OFFSET (INT64_MAX / 2)
 
-/* Returns the own file behind our copy of a descriptor, if that may write; or else NULL. */
+/* Returns the node's own file behind our copy of a descriptor, or NULL if there is none or the
+ * descriptor is read-only. */
 static struct content *writable(int copy, struct stat *file)
 {
   if (fstat(copy, file) != 0 || (fcntl(copy, F_GETFL) & O_ACCMODE) == O_RDONLY)
@@ -112,7 +113,8 @@ static void trace_write(const struct content *own, off_t at, off_t count, enum d
               (struct disk_step){.call = "write", .outcome = outcome, .at = at, .bytes = count});
 }
 
-/* Returns how many of the bytes there is room for, or -errno. */
+/* Applies the disk's faults to a write, and records the write in the volume. Returns how many of
+ * the bytes fit, or -errno. */
 static long prepare_write(struct content *own, const struct stat *file, off_t at, size_t count)
 {
   if ((size_t)file->st_blocks * BLOCK_BYTES + count > MAX_FILE_BYTES)
@@ -239,7 +241,8 @@ long call_ftruncate(struct thread *t)
   return CALL_KERNEL;
 }
 
-/* The blocks take no memory. On a full disk the file keeps those that it got, as on ext4. */
+/* Reserves blocks for fallocate. They take no memory. If the disk fills up, the file keeps the
+ * blocks that it got, as on ext4. */
 static int reserve(struct content *own, int copy, off_t at, off_t count, off_t size)
 {
   if (at + count > size && rules_begin_call(own, DISK_APPEND) == DISK_FAILS)
@@ -273,5 +276,6 @@ long call_fallocate(struct thread *t)
     tree_need(volume_punch(&tree_volume, &own->file, file.st_size, at, count));
   }
   note_change(own);
-  return CALL_KERNEL; /* it punches holes, and fails other modes as many file systems do */
+  /* The kernel punches holes; it rejects other modes, as many file systems do. */
+  return CALL_KERNEL;
 }

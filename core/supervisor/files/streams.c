@@ -72,8 +72,9 @@ static long write_piece(const struct thread *t, int copy, struct iovec from)
   return n < 0 ? -errno : n;
 }
 
-/* Moves at least `wanted` bytes, for a call that may wait. The kernel moves the first ones, with any
- * errors, signals and control messages. We move the others whenever there are some. */
+/* Transfers at least `wanted` bytes for a blocking call. The kernel transfers the first bytes, and
+ * so handles errors, signals and control messages. We transfer the rest whenever the descriptor is
+ * ready. */
 static long move(struct thread *t, const struct transfer *x, int copy, size_t wanted, int is_read)
 {
   long n = 1;
@@ -96,7 +97,7 @@ static long move(struct thread *t, const struct transfer *x, int copy, size_t wa
 
 /* --- reading and writing ------------------------------------------------ */
 
-/* The bytes that a read of a socket waits for. */
+/* Returns how many bytes a blocking read of a socket waits for. */
 static size_t low_water(const struct transfer *x, int copy)
 {
   const size_t total = x->buffers.total;
@@ -128,7 +129,8 @@ long streams_read(struct thread *t, const struct transfer *x, const struct descr
   return streams_wait(t, copy, SO_RCVTIMEO);
 }
 
-/* A descriptor that is ready takes PIPE_BUF bytes. One that is not may still take some. */
+/* A descriptor that polls as writable accepts PIPE_BUF bytes without blocking. A descriptor that
+ * does not may still accept some bytes. */
 long streams_write(struct thread *t, const struct transfer *x, const struct descriptor *d)
 {
   const int copy = d->copy, is_socket = S_ISSOCK(d->file.st_mode);

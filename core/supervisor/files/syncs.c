@@ -19,7 +19,9 @@ static int is_of_disk(const struct volume_sync *s)
   return s->scope == VOLUME_DISK || s->scope == VOLUME_SILENT;
 }
 
-/* A sync of the whole disk meets the rules of the files that it writes, and fails only by those. */
+/* Looks up the outcome of the thread's sync, and sets `path` to the file that decides it. A sync of
+ * the whole disk is subject to the rules of each file that it writes, and only those rules can make
+ * it fail. */
 static enum disk_outcome look_up(const struct thread *t, const char **path)
 {
   const struct volume_sync *s = &t->sync.request;
@@ -50,7 +52,7 @@ void syncs_begin_turn(const struct turn_head *head)
   }
 }
 
-/* Returns the result of the call. */
+/* Completes the thread's sync, and returns the result of its call. */
 static long end(struct thread *t, int has_failed)
 {
   const int copy = tree_volume.failures > 0 ? descriptors_watch(t, t->sync.fd, 0) : -1;
@@ -62,7 +64,7 @@ static long end(struct thread *t, int has_failed)
   rules_trace(
     t->sync.content,
     (struct disk_step){.call = "synced", .outcome = result == 0 ? DISK_WORKS : DISK_FAILS});
-  if (result != 0 && !has_failed) /* it tells of an earlier failure */
+  if (result != 0 && !has_failed) /* this sync reports an earlier failure */
     rules_report(rules_path_of(t->sync.content), DISK_SYNC, DISK_FAILS);
   return result == 0 ? (long)t->moved : -EIO;
 }
@@ -85,7 +87,8 @@ static long fail(struct thread *t)
   return end(t, 1);
 }
 
-/* `own` is NULL for the whole disk, and for a real file or folder. `fd` is -1 if the call has none. */
+/* Begins a sync. `own` is NULL for the whole disk, and for a real file or folder. `fd` is -1 if the
+ * call has no descriptor. */
 static long begin(struct thread *t, int fd, struct content *own, struct volume_sync request)
 {
   const char *path;

@@ -32,7 +32,8 @@ struct views {
   struct view all[MAX_VIEWS];
 };
 
-/* Returns -1 if there are too many. */
+/* Adds a mapping to the views if it is a shared mapping of the file. Returns -1 if there are too
+ * many views, and otherwise 0. */
 static int add_view(const struct mapping *m, void *ctx)
 {
   struct views *v = ctx;
@@ -46,7 +47,8 @@ static int add_view(const struct mapping *m, void *ctx)
 }
 
 /* Finds the mappings, and returns a hash that changes whenever page tables may have lost entries.
- * A child may have come and gone, which node.next_id shows. Returns 0 if there are too many. */
+ * The hash includes node.next_id, since a child may have started and ended meanwhile. Returns 0 if
+ * there are too many mappings. */
 static uint64_t find_views(struct views *v)
 {
   struct sysinfo machine = {0};
@@ -60,7 +62,8 @@ static uint64_t find_views(struct views *v)
                     (uint64_t)machine.freeswap << 24 ^ (uint64_t)node.next_id);
 }
 
-/* Visits the pages from `at` to `end` that a view has entered. Returns how many, or -1. */
+/* Visits the pages from `at` to `end` that are in the page table of a view. Returns their number,
+ * or -1. */
 static long visit_entered(int pagemap, const struct view *view, struct content *c, off_t at,
                           off_t end, void (*visit)(struct content *, off_t, off_t))
 {
@@ -82,7 +85,8 @@ static long visit_entered(int pagemap, const struct view *view, struct content *
   return found;
 }
 
-/* The same for all of a view. A file may end with a huge hole, and a touched page is never a hole. */
+/* Calls visit_entered for a whole view, but skips the file's holes. A file may end with a huge
+ * hole, and a touched page is never a hole. */
 static long visit_view(const struct view *view, struct content *c,
                        void (*visit)(struct content *, off_t, off_t))
 {
@@ -124,7 +128,7 @@ void touched_visit(struct thread *t, struct content *c,
     does_pagemap_work |= found > 0;
     is_complete &= found >= 0 && does_pagemap_work;
     if (v.all[i].pid != t->process->pid)
-      continue; /* its pages stay entered, so we visit them again */
+      continue; /* we cannot clear another process's entries, so we will visit them again */
     if (!is_same)
       advise(t, &v.all[i], MADV_NOHUGEPAGE); /* making a huge page removes entries */
     advise(t, &v.all[i], MADV_DONTNEED);

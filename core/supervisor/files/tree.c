@@ -24,7 +24,7 @@ static struct content *contents;
 static struct map by_path;  /* entries, by a hash of 64 bits */
 static struct map by_inode; /* contents */
 static dev_t device;        /* of all memfds */
-static ino_t made;          /* contents so far */
+static ino_t made;          /* the number of contents created so far */
 
 static uint64_t key_of(const char *path)
 {

@@ -26,7 +26,7 @@ enum { MAX_BOUND = 1024 };
 
 struct address {
   struct sockaddr_un name;
-  char end; /* 0, for a path that fills the name */
+  char end; /* terminates a path that fills all of sun_path */
   socklen_t length;
 };
 
@@ -54,7 +54,8 @@ static int option_of(const struct descriptor *d, int name)
 
 /* --- what is refused ---------------------------------------------------- */
 
-/* Runtimes make sockets to see what the system has. So only the use of an address is refused. */
+/* Runtimes create sockets to probe what the system supports. So creating a network socket is
+ * allowed, and only the use of an address is refused. */
 long unix_socket(int family)
 {
   if (family == AF_UNIX || family == AF_INET || family == AF_INET6)
@@ -101,7 +102,8 @@ static int read_address(const struct thread *t, struct region given, struct addr
   return 0;
 }
 
-/* The latest socket that was bound to a file of the node, or with 0 to an abstract name. */
+/* Returns the latest socket that was bound to the node's file `inode`, or to the abstract name `a`
+ * if `inode` is 0. Returns NULL if there is none. */
 static const struct bound *find(const struct address *a, ino_t inode)
 {
   for (const struct bound *b = bound + used; b-- > bound;)
@@ -118,7 +120,7 @@ static struct sockaddr_un real_name(const struct bound *b)
   return name;
 }
 
-/* The address that the program gave, for one that the kernel reports. */
+/* Translates an address that the kernel reports back to the address that the program gave. */
 static struct slice translate(struct slice real)
 {
   struct address a = {0};
@@ -130,7 +132,8 @@ static struct slice translate(struct slice real)
   return (struct slice){(const char *)&b->address, b->address.length};
 }
 
-/* A datagram socket can ask that without leaving a connection behind. */
+/* Returns whether a bound socket is still open. We probe it with a datagram socket, which leaves no
+ * connection behind. */
 static int is_open(const struct bound *b)
 {
   const struct sockaddr_un name = real_name(b);
@@ -166,7 +169,8 @@ long unix_bind(const struct thread *t, const struct descriptor *d, struct region
   return error;
 }
 
-/* System libraries ask these services for users, hosts and UUIDs, or log there, and do without. */
+/* Returns whether an address belongs to an optional system service. Libraries use these services to
+ * look up users, hosts and UUIDs, or to log, and work without them. */
 static int is_optional(const struct address *a)
 {
   static const char *const services[] = {"/run/nscd/", "/run/systemd/", "/run/uuidd/", "/dev/log"};
@@ -224,7 +228,7 @@ long unix_connect(struct thread *t, const struct descriptor *d, struct region ad
   struct sockaddr_un name = {.sun_family = AF_UNIX};
   int error = check_local(d, "connect");
   (void)region_read(t, address, &name.sun_family, NAME_AT, NAME_AT);
-  if (error == 0 && name.sun_family != AF_UNSPEC) /* with which a datagram socket disconnects */
+  if (error == 0 && name.sun_family != AF_UNSPEC) /* AF_UNSPEC disconnects a datagram socket */
     error = resolve(t, address, &name);
   if (error != 0)
     return error;
@@ -234,7 +238,7 @@ long unix_connect(struct thread *t, const struct descriptor *d, struct region ad
   node.must_poll = 1;
   if (result != -EAGAIN || !streams_may_wait(d->copy, 0))
     return result;
-  descriptors_await_change(t); /* its backlog is full */
+  descriptors_await_change(t); /* the listener's backlog is full */
   return streams_wait(t, d->copy, SO_SNDTIMEO);
 }
 
@@ -286,7 +290,7 @@ static struct ucred real_credentials(struct ucred seen)
                         seen.gid == node_group() ? getgid() : seen.gid};
 }
 
-/* Returns whether the control messages have any credentials. */
+/* Applies `convert` to all credentials in the control messages. Returns whether there were any. */
 static int convert_credentials(struct control *c, struct ucred (*convert)(struct ucred))
 {
   struct control_item item;
@@ -313,7 +317,8 @@ long unix_peer_credentials(const struct thread *t, const struct descriptor *d, s
 
 /* --- sending and receiving ---------------------------------------------- */
 
-/* poll cannot tell when the queue at an address has room. */
+/* Sends a datagram to an address. A blocked send is retried whenever another thread has run, since
+ * poll cannot tell when the receiver's queue has room. */
 static long send_to_address(struct thread *t, const struct transfer *x, const struct descriptor *d,
                             struct slice control)
 {
@@ -331,7 +336,7 @@ static long send_to_address(struct thread *t, const struct transfer *x, const st
   return streams_wait(t, d->copy, SO_SNDTIMEO);
 }
 
-/* On other than datagram sockets, the kernel ignores or rejects an address. */
+/* Only a datagram socket uses the address. On other sockets the kernel ignores or rejects it. */
 long unix_send(struct thread *t, const struct transfer *x, const struct descriptor *d)
 {
   struct control c;

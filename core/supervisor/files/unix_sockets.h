@@ -1,5 +1,6 @@
-/* unix_sockets.h - the sockets that the kernel itself has. Unix sockets work between the processes of a
- * node, and nothing leads out of it. Only a server can use other sockets: see net/net.h.
+/* unix_sockets.h - the sockets that the real kernel implements. Unix sockets work between the
+ * processes of a node, and nothing leads out of it. Only a server can use other sockets: see
+ * net/net.h.
  *
  * The address of a socket is one of the node's own files, or an abstract name: see handles.h. */
 #ifndef HEARSAY_SUPERVISOR_FILES_UNIX_SOCKETS_H
@@ -11,7 +12,7 @@
 /* Forgets the sockets of the last start. Their files stay, as after a crash. */
 void unix_reset(void);
 
-/* These return as a handler does. */
+/* These functions return a handler's result: see calls/calls.h. */
 long unix_socket(int family);
 long unix_bind(const struct thread *t, const struct descriptor *d, struct region address);
 long unix_connect(struct thread *t, const struct descriptor *d, struct region address);

@@ -23,7 +23,8 @@ void usage_restart(void)
   map_free(&reread);
 }
 
-/* A runtime looks for hundreds of files as it starts. */
+/* Lookups are not reported before the first input, since a runtime looks for hundreds of files as
+ * it starts. */
 void usage_note(enum turn_note kind, const char *path)
 {
   if (kind == TURN_NOTE_WROTE && map_get(&reread, key_of(path)) != NULL)
@@ -32,7 +33,7 @@ void usage_note(enum turn_note kind, const char *path)
     notes_add_once(kind, path);
 }
 
-/* Finding the path is slow, so only the first write of a start does that. */
+/* Finding the path is slow, so only the first write of each start looks it up. */
 void usage_note_write(struct content *c)
 {
   const char *path = c->written_in == start ? NULL : tree_path_of(c);
@@ -58,11 +59,11 @@ static void note_if_read_back(const struct content *c, const char *path)
   if (c->is_changed_by_input)
     usage_note(TURN_NOTE_READ_BACK, path);
   else
-    (void)map_set(&reread, key_of(path), &reread); /* out of memory only costs the note */
+    (void)map_set(&reread, key_of(path), &reread); /* if memory runs out, only the note is lost */
 }
 
-/* We do not see pread, so opening a file for reading counts. Loggers open theirs for both reading and
- * writing, most often to append. */
+/* We do not see pread, so opening a file for reading counts as a read. Loggers open their files
+ * with O_RDWR, most often to append, and such an open does not count. */
 void usage_note_open(struct content *c, int flags)
 {
   const int access = flags & O_ACCMODE;

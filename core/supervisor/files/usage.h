@@ -1,6 +1,6 @@
-/* usage.h - tells the simulator which files a program uses. Two nodes may expect to share one, and a
- * program that reads back what it wrote before a restart has a disk. The simulator knows which files
- * are only the caches of a runtime. */
+/* usage.h - tells the simulator which files a program uses. This shows whether two nodes expect to
+ * share a file, and whether a program keeps state on disk, that is, reads back what it wrote before
+ * a restart. The simulator knows which files are only the caches of a runtime. */
 #ifndef HEARSAY_SUPERVISOR_FILES_USAGE_H
 #define HEARSAY_SUPERVISOR_FILES_USAGE_H
 

@@ -12,7 +12,7 @@ enum { MAX_QUEUED_BYTES = 512 << 10 }; /* Linux's 16,384 events, with short name
 struct watcher {
   struct watcher *next;
   int pipe;
-  struct stat file; /* of that */
+  struct stat file; /* the fstat of `pipe` */
   int last_id;
   struct bytes events;
   size_t last_size; /* of the newest event */
@@ -30,9 +30,10 @@ static struct watcher *watchers;
 static struct watch *watches;
 static uint32_t last_cookie;
 
-/* The last close of a file is no stop. So a real inotify tells us of it. */
+/* A real inotify descriptor that tells us when a file is closed, since closing a file causes no
+ * stop. */
 static int closes = -1;
-static struct map by_real_id; /* the contents that this watches */
+static struct map by_real_id; /* the contents that `closes` watches, by watch id */
 
 /* --- queues ------------------------------------------------------------- */
 
@@ -49,7 +50,7 @@ static void enqueue(struct watcher *w, int id, uint32_t mask, uint32_t cookie, c
   const size_t size = HEAD + head.len;
   if (w->events.length > 0 && w->last_size == size &&
       memcmp(w->events.data + w->events.length - size, event, size) == 0)
-    return; /* Linux joins equal events */
+    return; /* Linux merges an event with an identical previous event */
   memcpy(node_extend(&w->events, size), event, size);
   w->last_size = size;
   (void)!write(w->pipe, event, size);
@@ -71,7 +72,7 @@ void watches_consume(struct watcher *w, size_t count, int copy)
 
 /* --- watchers and their watches ----------------------------------------- */
 
-/* Frees the watches that have ended, and those of a watcher. */
+/* Frees the watches that have ended, and all watches of `w` if it is not NULL. */
 static void sweep_watches(const struct watcher *w)
 {
   for (struct watch **at = &watches, *v; (v = *at) != NULL;)

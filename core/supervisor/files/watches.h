@@ -9,31 +9,35 @@
 
 #include <sys/inotify.h>
 
-struct watcher; /* what inotify_init makes */
+struct watcher; /* the instance that inotify_init creates */
 
 void watches_reset(void);
 
 /* Makes a watcher, which owns the writing end of its pipe. */
 void watches_open(int pipe);
 
-/* The watcher behind a descriptor, from its fstat; or NULL. */
+/* Returns the watcher behind a descriptor, from its fstat; or NULL. */
 struct watcher *watches_find(const struct stat *file);
 
-/* These return as inotify_add_watch and inotify_rm_watch do, with errors as -errno. */
+/* Adds or changes a watch, as inotify_add_watch does. Returns its id, or -errno. */
 int watches_add(struct watcher *w, const char *path, uint32_t mask);
+/* Removes a watch, as inotify_rm_watch does. Returns 0, or -errno. */
 int watches_remove(struct watcher *w, int id);
 
-/* The queued events; and removes so many bytes of them. `copy` is the reading end of the pipe. */
+/* Returns the queued events. */
 struct slice watches_events(const struct watcher *w);
+/* Removes the first `count` bytes of the queued events. `copy` is the reading end of the pipe. */
 void watches_consume(struct watcher *w, size_t count, int copy);
 
-/* These report what the program does. `mode` is that of the file. */
+/* The watches_note functions queue the events for an action of the program. `mode` is the mode of
+ * the file. */
 void watches_note(const char *path, mode_t mode, uint32_t event);
 void watches_note_content(const struct content *c, uint32_t event);
 void watches_note_open(const char *path, mode_t mode, struct content *own);
 void watches_note_removal(const char *path, mode_t mode);
 
-/* If the two files change places, `exchanged_mode` is that of the second. Otherwise it is 0. */
+/* Queues the events of a rename. If two files are exchanged, `exchanged_mode` is the mode of the
+ * second file. Otherwise it is 0. */
 void watches_note_move(const char *from, const char *to, mode_t mode, mode_t exchanged_mode);
 
 /* Reports the files that were closed. Call it after a thread has run. */
