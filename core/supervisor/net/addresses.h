@@ -15,13 +15,13 @@ struct address {
 /* Reads a struct sockaddr_in. Returns 0, or -errno. */
 int addresses_read(const struct thread *t, struct region from, struct address *a);
 
-/* Whether an address has AF_UNSPEC, with which connect ends a connection. */
+/* Returns whether an address has AF_UNSPEC, with which connect ends a connection. */
 int addresses_is_unspecified(const struct thread *t, struct region from);
 
 struct sockaddr_in addresses_encode(struct address a);
 
-/* Checks that a socket can send to an address, in which 0 becomes the node itself. Returns 0, or
- * -errno after a warning. */
+/* Checks that a socket can send to an address. An IP address of 0 is replaced with an address of
+ * the node itself. Returns 0, or -errno. An unknown host also causes a warning. */
 int addresses_route(const struct sock *s, struct address *to);
 
 /* Stores an address in the family of a socket, as region_write_address does. Returns 0, or -errno. */

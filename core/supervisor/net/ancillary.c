@@ -53,7 +53,8 @@ static int apply_split(const struct control_item *item, size_t *split_bytes)
   return 0;
 }
 
-/* Linux ignores other protocols, and what only Unix sockets can pass. */
+/* Linux ignores the control messages of other protocols, and those that only Unix sockets can
+ * pass. */
 static int is_ignored(const struct control_item *item)
 {
   if (item->level == SOL_SOCKET)

@@ -5,14 +5,17 @@
 #include "supervisor/net/sock.h"
 #include "supervisor/requests/transfer.h"
 
-/* Applies those of a send to its datagram, and to the size at which UDP_SEGMENT splits that. Returns
- * 0, or -errno. */
+/* Applies the control messages of a send to its datagram `g`. UDP_SEGMENT sets `split_bytes`, the
+ * size of the pieces into which the datagram is split. Returns 0, or -errno. */
 int ancillary_apply(const struct thread *t, const struct transfer *x, struct segment *g,
                     size_t *split_bytes);
 
-/* These give a receiver the messages that its options ask for. They return 0, or -EFAULT. */
+/* Gives the receiver of a datagram the control messages that its options ask for. Returns 0, or
+ * -EFAULT. */
 int ancillary_report_datagram(const struct thread *t, const struct transfer *x,
                               const struct sock *s, const struct queued_segment *q, int flags);
+/* Gives the reader of a TCP stream the control messages that its options ask for. Returns 0, or
+ * -EFAULT. */
 int ancillary_report_stream(const struct thread *t, const struct transfer *x, const struct sock *s,
                             int unread);
 

@@ -48,7 +48,7 @@ void connection_end(struct sock *s, int error)
   if (s->ticket == 0)
     s->listener = NULL;
   if (!s->is_closed)
-    shortcuts_forget_reads(); /* only we know its error */
+    shortcuts_forget_reads(); /* reads must stop again, since only we know the error */
   s->state = SOCK_DEAD;
   s->error = error;
   s->retry_at = s->ack_at = s->probe_at = s->expires_at = s->deferred_until = NEVER;

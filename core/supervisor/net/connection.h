@@ -4,22 +4,24 @@
 
 #include "supervisor/net/sock.h"
 
-/* The place up to which it has room for the peer's stream. */
+/* Returns the position in the peer's stream up to which the socket has room: the end of its receive
+ * window. */
 int64_t connection_limit(const struct sock *s);
 
 /* Sends the peer a segment, which also acknowledges what has arrived. */
 void connection_send(struct sock *s, enum segment_kind kind, int64_t seq, struct slice data);
 
-/* The same for one without data. */
+/* Sends the peer a segment without data. */
 void connection_send_empty(struct sock *s, enum segment_kind kind);
 
 /* Answers a segment that no socket wants with a reset. */
 void connection_refuse(const struct segment *g);
 
-/* Ends it silently. The program can read what has arrived, and then gets the error, if any. */
+/* Ends a connection without telling the peer. The program can read what has arrived, and then gets
+ * `error`, unless that is 0. */
 void connection_end(struct sock *s, int error);
 
-/* Ends it with a reset. The program has closed it. */
+/* Ends a connection with a reset, and treats the socket as closed by the program. */
 void connection_abort(struct sock *s);
 
 #endif

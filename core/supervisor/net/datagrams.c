@@ -16,7 +16,7 @@
 
 enum { MAX_DATAGRAM_BYTES = 65507, HEADER_BYTES = 28, QUOTED_BYTES = 520, MAX_SPLITS = 64 };
 
-/* Returns whether the queue had room. */
+/* Queues a datagram, unless the queue is full. Returns whether it was queued. */
 static int enqueue(const struct sock *s, struct segment_queue *q, const struct segment *g)
 {
   if (q->bytes >= (size_t)options_value(s, OPTION_RECEIVE_BUFFER))
@@ -39,7 +39,8 @@ static void take_refusal(const struct segment *g)
   pair_set_readable(s);
 }
 
-/* A datagram has the id of its socket only if that wants to hear of a refusal. */
+/* Tells the sender that a datagram was refused. A datagram carries the id of its socket only if
+ * that socket wants such notices. */
 static void refuse(const struct segment *g)
 {
   const size_t quoted = g->data.length < QUOTED_BYTES ? g->data.length : QUOTED_BYTES;
@@ -215,7 +216,8 @@ long datagrams_receive(struct thread *t, const struct transfer *x, struct sock *
   if (wants_error && q->first == NULL)
     return -EAGAIN;
   if (!wants_error && s->error != 0)
-    return t->batch.done > 0 ? -EAGAIN : -pair_take_error(s, copy); /* a batch would lose it */
+    /* A batch would lose the error. */
+    return t->batch.done > 0 ? -EAGAIN : -pair_take_error(s, copy);
   if (q->first == NULL && s->is_read_shut && streams_may_wait(copy, x->flags))
     return 0;
   if (q->first == NULL)

@@ -6,11 +6,12 @@
 #include "supervisor/net/sock.h"
 #include "supervisor/requests/transfer.h"
 
-/* Takes a datagram, or the news that one was refused. */
+/* Handles an arriving datagram, or a notice that a datagram was refused. */
 void datagrams_take(const struct segment *g);
 
-/* The handlers of all calls that write to such a socket, or read from it. */
+/* Handles all calls that write to a UDP or netlink socket. */
 long datagrams_send(const struct thread *t, const struct transfer *x, struct sock *s, int copy);
+/* Handles all calls that read from a UDP or netlink socket. */
 long datagrams_receive(struct thread *t, const struct transfer *x, struct sock *s, int copy);
 
 long datagrams_connect(const struct thread *t, struct sock *s, struct region address);

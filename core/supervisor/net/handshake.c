@@ -30,7 +30,7 @@ void handshake_begin(struct sock *s, int copy)
   begin(s, SOCK_CONNECTING);
 }
 
-/* The socket that an earlier copy of a SYN has made, or NULL. */
+/* Returns the socket that an earlier copy of this SYN has created, or NULL. */
 static struct sock *made_by(const struct segment *g)
 {
   for (int i = 0; i < sock_active.count; i++) {

@@ -1,5 +1,5 @@
-/* handshake.h - opens a connection in three steps, as TCP does. A client needs only two, since none
- * of its segments is lost or repeated. */
+/* handshake.h - opens a connection in three steps, as TCP does. A client of the simulation needs
+ * only two steps, since its segments are never lost or repeated. */
 #ifndef HEARSAY_SUPERVISOR_NET_HANDSHAKE_H
 #define HEARSAY_SUPERVISOR_NET_HANDSHAKE_H
 
@@ -13,13 +13,13 @@ void handshake_take_syn(const struct segment *g);
 /* Opens a connection whose peer has answered with this segment. */
 void handshake_finish(struct sock *s, const struct segment *g);
 
-/* Lets the listener accept an open connection. */
+/* Puts an open connection into its listener's accept queue. */
 void handshake_offer(struct sock *s);
 
-/* Call it at s->retry_at. It sends again, or gives up. */
+/* Sends the handshake's segment again, or gives up. Call this at s->retry_at. */
 void handshake_retry(struct sock *s);
 
-/* The connection that has waited longest for a listener's accept, or NULL. */
+/* Returns the connection that has waited longest for a listener's accept, or NULL. */
 struct sock *handshake_first_waiting(const struct sock *listener);
 
 /* Ends a listener, and resets the connections that wait for it. */

@@ -44,7 +44,8 @@ uint32_t hosts_own_address(void)
   return own_address;
 }
 
-/* Clients are numbered in order, so all before one that has sent a message exist too. */
+/* Returns the address of a client, or 0 for any other name. Clients are numbered in order, so all
+ * clients with lower numbers exist too. */
 static uint32_t address_of_client(struct slice name)
 {
   uint32_t number = 0;

@@ -18,17 +18,17 @@ void hosts_add(struct slice name, int is_self);
 
 uint32_t hosts_own_address(void);
 
-/* The address of a node or a client that has sent a message; 0 for any other name. */
+/* Returns the address of a node or a client that has sent a message; 0 for any other name. */
 uint32_t hosts_address_of(struct slice name);
 
-/* The name at an address, valid until the next call; NULL if nobody is there. */
+/* Returns the name at an address, valid until the next call; NULL if nobody is there. */
 const char *hosts_name_of(uint32_t ip);
 
 int hosts_is_loopback(uint32_t ip); /* in 127.0.0.0/16 */
-int hosts_is_own(uint32_t ip);      /* that, or the node's address */
+int hosts_is_own(uint32_t ip);      /* loopback, or the node's own address */
 int hosts_is_client(uint32_t ip);
 
-/* The address from which a socket without one of its own sends to `dest`. */
+/* Returns the source address that an unbound socket uses to send to `dest`. */
 uint32_t hosts_source_for(uint32_t dest);
 
 #endif

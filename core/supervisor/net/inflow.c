@@ -10,11 +10,12 @@
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 
-#define ACK_DELAY (40 * MS) /* in which an answer may take the acknowledgement along */
+#define ACK_DELAY (40 * MS) /* an ack waits this long for a reply that can carry it */
 
 enum { QUICK_ACK_BYTES = 16 << 10, MAX_EARLY_BYTES = 4 * OPTIONS_MAX_WINDOW };
 
-/* Returns 0 if bytes before the segment are missing. */
+/* Appends a segment's new bytes, or its FIN, to the stream. Returns 0 if earlier bytes are still
+ * missing. */
 static int take_in_order(struct sock *s, const struct segment *g)
 {
   struct inflow *in = &s->in;
@@ -67,7 +68,8 @@ void inflow_take(struct sock *s, const struct segment *g)
   inflow_deliver(s);
 }
 
-/* A Unix socket is readable with any byte. So we keep those back that are fewer than SO_RCVLOWAT. */
+/* Returns whether to hold bytes back because there are fewer than SO_RCVLOWAT. The pair is a Unix
+ * socket, so a single byte would make it readable. */
 static int is_below_low_water(const struct sock *s)
 {
   int in_pair = 0;

@@ -11,10 +11,10 @@ void inflow_take(struct sock *s, const struct segment *g);
 /* Moves what has arrived into the pair, as far as there is room. */
 void inflow_deliver(struct sock *s);
 
-/* Whether more bytes may arrive for the program. */
+/* Returns whether more bytes may arrive for the program. */
 int inflow_expects_more(const struct sock *s);
 
-/* The bytes that the program could read now. */
+/* Returns the bytes that the program could read now. */
 int inflow_unread(const struct sock *s, int copy);
 
 /* Leaves the pair readable only if it has SO_RCVLOWAT bytes. Call it after a read. */

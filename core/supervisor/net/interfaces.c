@@ -88,7 +88,7 @@ static void append_address(struct bytes *to, struct interface i)
   append_attribute(to, IFA_LABEL, i.name, strlen(i.name) + 1);
 }
 
-/* Queues a message about an interface, or the last one. */
+/* Queues a netlink message about an interface, or the final NLMSG_DONE. */
 static void reply(struct sock *s, struct nlmsghdr head, unsigned short type, int index)
 {
   static struct bytes message;

@@ -7,19 +7,19 @@
 
 enum { INTERFACE_LOOPBACK = 1, INTERFACE_ETHERNET, INTERFACES = 2 };
 
-/* The name for an index, or "". */
+/* Returns the name for an index, or "". */
 const char *interfaces_name(int index);
 
-/* The index of the interface that has an address, or leads to it. */
+/* Returns the index of the interface that has an address, or leads to it. */
 int interfaces_index_of(uint32_t ip);
 
-/* The size of the largest packet to an address. */
+/* Returns the size of the largest packet to an address. */
 int interfaces_mtu_to(uint32_t ip);
 
 /* Queues the answer to a request on a netlink socket. Returns 0, or -errno. */
 int interfaces_answer(struct sock *s, struct slice request);
 
-/* The handler of an ioctl about interfaces. */
+/* Handles an ioctl about interfaces. */
 long interfaces_ioctl(const struct thread *t, unsigned request, long at);
 
 long call_uname(struct thread *t);

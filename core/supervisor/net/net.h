@@ -1,14 +1,14 @@
 /* net.h - TCP and UDP over IPv4 for a server, between the nodes and clients of the simulation.
  *
  * The program never gets a real network socket (pair.h). What it sends travels as messages of the
- * simulator (segment.h). This is the node's kernel, so it goes on while the program is paused, and
- * after it was killed. */
+ * simulator (segment.h). This code acts as the node's kernel, so it keeps running while the program
+ * is paused, and after the program was killed. */
 #ifndef HEARSAY_SUPERVISOR_NET_NET_H
 #define HEARSAY_SUPERVISOR_NET_NET_H
 
 #include "supervisor/tracee/node.h"
 
-/* Forgets all sockets without a word, as a power failure does. */
+/* Forgets all sockets without notifying their peers, as a power failure does. */
 void net_reset(int is_new_run);
 
 /* Takes a message of the simulator. Returns whether it is a segment. */
@@ -18,7 +18,7 @@ int net_take(struct slice line);
  * node.must_poll if a descriptor may have become ready. */
 void net_pump(void);
 
-/* When net_pump must run again. */
+/* Returns the time at which net_pump must run again. */
 int64_t net_due(void);
 
 #endif

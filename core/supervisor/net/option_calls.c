@@ -55,7 +55,7 @@ static int read_number(const struct thread *t, const struct option_request *r, i
   return error;
 }
 
-/* The pair has the time-outs too, since that is where a call waits. */
+/* Sets a time-out. It is set on the pair too, since that is where a call waits. */
 static int set_timeout(const struct thread *t, const struct option_request *r, int copy,
                        struct timeval *kept)
 {

@@ -10,9 +10,10 @@ struct option_request {
   struct region value;
 };
 
-/* These return 0, or -errno. An option that we do not know fails as on an older kernel. */
+/* Handles setsockopt. Returns 0, or -errno. An unknown option fails as on an older kernel. */
 int option_calls_set(const struct thread *t, const struct option_request *r, struct sock *s,
                      int copy);
+/* Handles getsockopt. Returns 0, or -errno. An unknown option fails as on an older kernel. */
 int option_calls_get(const struct thread *t, const struct option_request *r, struct sock *s,
                      int copy);
 

@@ -208,7 +208,7 @@ static int clamp(int value, int min, int max)
   return value > max ? max : value;
 }
 
-/* A smaller window than the minimum would wait for delayed acknowledgements. */
+/* With a window below MIN_WINDOW, the sender would have to wait for delayed acknowledgements. */
 int options_window(const struct sock *s, enum option buffer)
 {
   enum { MIN_WINDOW = 32 << 10 };

@@ -46,17 +46,17 @@ enum option {
   OPTIONS_WITH_EFFECT
 };
 
-/* How an option takes a number. */
+/* The rules by which an option accepts a value. The preset is the option's default value. */
 enum option_rule {
   RULE_FLAG,
   RULE_NUMBER,   /* from min to max */
-  RULE_HOPS,     /* the same, and -1 is the preset */
-  RULE_CLAMPED,  /* others become min or max, and 0 is the preset */
+  RULE_HOPS,     /* like RULE_NUMBER, but -1 selects the preset */
+  RULE_CLAMPED,  /* clamped to min and max; 0 selects the preset */
   RULE_BYTE,     /* only its low bits count */
-  RULE_BUFFER,   /* it is doubled */
+  RULE_BUFFER,   /* the value is doubled, as in Linux */
   RULE_BACK_OFF, /* seconds, rounded up to a retransmission */
   RULE_CONSTANT, /* it can only be read */
-  RULE_PRESET,   /* any other value is refused */
+  RULE_PRESET,   /* any value but the preset is refused */
   RULE_REFUSED,
   RULE_FAILS /* with the error in `preset`, as on a kernel without the feature or for a plain user */
 };
@@ -77,8 +77,8 @@ const struct option_row *options_find(int level, int name);
 int options_value(const struct sock *s, enum option option);
 int options_read(const struct sock *s, const struct option_row *row);
 
-/* The bytes that we keep of a stream, beside the pair's. `buffer` is OPTION_SEND_BUFFER or
- * OPTION_RECEIVE_BUFFER, with which a program can lower them. */
+/* Returns how many bytes of a stream we buffer, in addition to those in the pair. `buffer` is
+ * OPTION_SEND_BUFFER or OPTION_RECEIVE_BUFFER; a program can lower the result with that option. */
 int options_window(const struct sock *s, enum option buffer);
 
 /* Sets an option by its rule. Returns 0, or -errno. */

@@ -67,7 +67,7 @@ static void acknowledge(struct sock *s, int64_t ack)
 void outflow_take_ack(struct sock *s, const struct segment *g)
 {
   if (g->limit > s->out.limit && s->out.acked == s->out.limit)
-    s->retry_at = NEVER; /* it has only probed for room */
+    s->retry_at = NEVER; /* the timer was only probing for room in the window */
   if (g->limit > s->out.limit)
     s->out.limit = g->limit;
   acknowledge(s, g->ack);

@@ -16,7 +16,7 @@
 #include <unistd.h>
 
 enum {
-  MAX_PIECES = 128,         /* the kernel counts about 768 bytes for each, however small */
+  MAX_PIECES = 128,         /* the kernel charges about 768 bytes for each write, however small */
   BUFFER_BYTES = 100 << 10, /* the same on any machine. The kernel doubles it */
   FILLER_BYTES = 60 << 10   /* a Unix socket is writable up to a quarter of its buffer */
 };
@@ -37,7 +37,8 @@ static void set_buffer(int end, int window)
   (void)setsockopt(end, SOL_SOCKET, SO_SNDBUF, &size, sizeof size);
 }
 
-/* Only a connection needs less. Other sockets need the room for their edges. */
+/* Only a connection gets smaller buffers. Other sockets need the room for the bytes that
+ * pair_set_readable writes. */
 void pair_resize(const struct sock *s, int copy)
 {
   const int is_connection = s->peer_ip != 0 && s->type == SOCK_IS_TCP;
@@ -80,7 +81,8 @@ long pair_open(struct thread *t, struct sock *s, long flags)
   return ends[0];
 }
 
-/* The program's end may have moved since its last call, and then we do without. */
+/* We look for the program's end where its last call had it. If the descriptor has moved since, the
+ * result is -1, and callers do without the copy. */
 int pair_borrow(const struct sock *s)
 {
   const struct process *p = node_process(s->user);
@@ -99,8 +101,8 @@ void pair_note_change(const struct sock *s)
     descriptors_note_change();
 }
 
-/* A Unix socket has an error if its peer was closed with unread bytes. So we write one from the
- * program's end. */
+/* Makes the program's end report an error once ours is closed. A Unix socket gets an error if its
+ * peer is closed with unread bytes, so we write a byte from the program's end. */
 static void raise_error(const struct sock *s)
 {
   const int copy = pair_borrow(s);
@@ -175,7 +177,8 @@ static void write_piece(struct sock *s)
   pair_note_change(s);
 }
 
-/* Many small pieces fill a pair long before their bytes would. Then we join them. */
+/* Many small writes fill a pair long before their bytes would. When that happens, we take them back
+ * and write them again as one piece. */
 void pair_fill(struct sock *s)
 {
   const int many = MAX_PIECES * options_window(s, OPTION_RECEIVE_BUFFER) / OPTIONS_MAX_WINDOW;

@@ -50,7 +50,7 @@ int ports_assign(struct sock *s)
   return s->port != 0 ? 0 : -EADDRNOTAVAIL;
 }
 
-/* How well a socket fits a segment; 0: not at all. */
+/* Returns a score for how specifically a socket matches a segment, or 0 if it does not match. */
 static int fit(const struct sock *s, const struct segment *g)
 {
   const enum sock_type type = g->kind == SEGMENT_SYN ? SOCK_IS_TCP : SOCK_IS_UDP;
@@ -65,7 +65,8 @@ static int fit(const struct sock *s, const struct segment *g)
   return s->ip != 0 ? 2 : 1;
 }
 
-/* Sockets with SO_REUSEPORT share the senders. Otherwise the newest gets all. */
+/* Among equally good sockets, those with SO_REUSEPORT divide the senders by a hash. Otherwise the
+ * newest socket gets everything. */
 struct sock *ports_receiver_of(const struct segment *g)
 {
   struct sock *best = NULL;

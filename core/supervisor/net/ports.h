@@ -4,16 +4,16 @@
 
 #include "supervisor/net/sock.h"
 
-/* Makes the choice of free ports repeat. */
+/* Restarts the sequence of ephemeral ports, so that each run assigns the same ports. */
 void ports_reset(void);
 
-/* Whether another socket keeps this one from an address. */
+/* Returns whether another socket prevents `s` from binding to an address. */
 int ports_is_taken(const struct sock *s, uint32_t ip, int port);
 
 /* Gives a socket a free port, unless it has one. Returns 0, or -errno. */
 int ports_assign(struct sock *s);
 
-/* The listener for a SYN, or the socket for a datagram; or NULL. */
+/* Returns the listener for a SYN, or the socket for a datagram; or NULL. */
 struct sock *ports_receiver_of(const struct segment *g);
 
 #endif

@@ -37,7 +37,8 @@ static int replace_descriptor(int fd, void *ctx)
   return 0;
 }
 
-/* An epoll still lists the old socket, since we have a copy of that. */
+/* Adds the new socket to an epoll that lists the old socket. The old entry still exists, since our
+ * copy keeps the old socket open. */
 static int register_again(int epoll, void *ctx)
 {
   const struct renewal *r = ctx;

@@ -6,8 +6,8 @@
 #include "supervisor/net/sock.h"
 #include "supervisor/scheduler/descriptors.h"
 
-/* The new socket keeps the options, the address of bind, and the descriptors and epoll entries that
- * the thread's process has of the old one. */
+/* Replaces `old` with a new socket. The new socket keeps the options and the bound address, and
+ * takes over the old socket's descriptors and epoll entries in the thread's process. */
 void renew_socket(struct thread *t, const struct sock *old, const struct descriptor *d);
 
 #endif

@@ -18,29 +18,29 @@ enum segment_kind {
   SEGMENT_PROBE, /* asks for an acknowledgement */
   SEGMENT_RESET,
   SEGMENT_UDP,
-  SEGMENT_REFUSED, /* nobody has the port of a datagram */
+  SEGMENT_REFUSED, /* no socket is bound to a datagram's port */
   SEGMENT_KINDS
 };
 
 struct segment {
   enum segment_kind kind;
   uint32_t src_ip, dest_ip;
-  int64_t port;            /* that listens, or that a datagram goes to */
+  int64_t port;            /* the listener's port, or the destination port of a datagram */
   int64_t from;            /* the sender's port, in a SYN and a datagram */
-  int64_t is_reply;        /* it comes from the side that has `port` */
-  int64_t src_id, dest_id; /* of the two sockets */
-  int64_t seq;             /* the place of `data` in the sender's stream */
-  int64_t ack;             /* the sender has all bytes before this place; a FIN counts as one */
-  int64_t limit;           /* and has room up to this place */
-  int64_t tos, ttl;        /* of a datagram; 0: the usual ones */
-  int64_t wants_quote;     /* a refusal must have the beginning of its data */
+  int64_t is_reply;        /* the segment comes from the side that has `port` */
+  int64_t src_id, dest_id; /* the ids of the two sockets */
+  int64_t seq;             /* the offset of `data` in the sender's stream */
+  int64_t ack; /* the sender has received all bytes before this offset; a FIN counts as one byte */
+  int64_t limit;       /* the sender has room up to this offset */
+  int64_t tos, ttl;    /* for a datagram; 0 means the default */
+  int64_t wants_quote; /* a refusal must quote the start of this datagram's data */
   struct slice data;
 };
 
-/* All zeroes is an empty queue. It owns copies of its segments. */
+/* A queue of segments, which owns copies of them. A zeroed struct is an empty queue. */
 struct segment_queue {
   struct queued_segment *first, *last;
-  size_t bytes; /* of their data, and some more for each */
+  size_t bytes; /* the size of their data, plus an overhead for each segment */
 };
 
 struct queued_segment {
@@ -52,19 +52,21 @@ struct queued_segment {
 
 void segment_push(struct segment_queue *q, const struct segment *g);
 
-/* Takes the first one off a queue. The caller frees it. Returns NULL if there is none. */
+/* Removes the first segment from a queue and returns it, or returns NULL if the queue is empty. The
+ * caller frees the segment. */
 struct queued_segment *segment_pop(struct segment_queue *q);
 
 void segment_clear(struct segment_queue *q);
 
-/* Sends a segment to its address. One for the node itself waits in segment_looped(). */
+/* Sends a segment to its destination. A segment for the node itself is queued in
+ * segment_looped(). */
 void segment_send(const struct segment *g);
 struct segment_queue *segment_looped(void);
 
 /* Writes the beginning of a message from this node, up to the type in its body. */
 void segment_begin_message(const char *dest, const char *type);
 
-/* The bytes for which the text of `data` stands. They are valid until the next call. */
+/* Decodes the %XX escapes of a `data` field. The result is valid until the next call. */
 struct slice segment_unescape(struct slice text);
 
 /* Reads a message. Its data is valid until the next call. Returns 0, or -1 if it is no segment. */

@@ -89,7 +89,8 @@ static int note_holder(int fd, void *process)
   return 0;
 }
 
-/* Closing a descriptor is no stop, and a dead socket has no pair that would tell us. */
+/* Frees the retired sockets that no process has open. We must search /proc for them, since a dead
+ * socket has no pair that would report the close. */
 static void free_unheld(void)
 {
   int kept = 0;

@@ -1,4 +1,5 @@
-/* socket_calls.h - what TCP, UDP and netlink share of a server's calls on a socket. */
+/* socket_calls.h - the handlers of a server's socket calls that are common to TCP, UDP and
+ * netlink. */
 #ifndef HEARSAY_SUPERVISOR_NET_SOCKET_CALLS_H
 #define HEARSAY_SUPERVISOR_NET_SOCKET_CALLS_H
 
@@ -6,10 +7,11 @@
 #include "supervisor/requests/transfer.h"
 #include "supervisor/scheduler/descriptors.h"
 
-/* The network socket behind a descriptor of the thread's call, or NULL. */
+/* Returns the network socket behind a descriptor of the thread's call, or NULL. */
 struct sock *socket_calls_find(const struct thread *t, const struct descriptor *d);
 
-/* These return as a handler does. `type` has the flags of socket() too. */
+/* These functions return a handler's result: see calls/calls.h. `type` includes the flags of
+ * socket(). */
 long socket_calls_open(struct thread *t, int family, int type, int protocol);
 long socket_calls_bind(const struct thread *t, struct sock *s, struct region address);
 long socket_calls_name(const struct thread *t, const struct sock *s, int of_peer,

@@ -82,7 +82,8 @@ static void describe_connection(const struct sock *s, struct tcp_info *info)
     o->bytes.length > in_flight ? (uint32_t)o->bytes.length - in_flight : 0;
 }
 
-/* It ends where that of Linux 5.6 does, whatever headers this is built with. */
+/* The result has the size of struct tcp_info in Linux 5.6, whichever headers the supervisor is
+ * built with. */
 struct slice status_tcp_info(const struct sock *s)
 {
   static struct tcp_info info;

@@ -4,10 +4,10 @@
 
 #include "supervisor/net/sock.h"
 
-/* The most data that one packet of a connection would have. */
+/* Returns the most data that one packet of a connection would have. */
 int status_segment_bytes(const struct sock *s);
 
-/* A struct tcp_info, valid until the next call. */
+/* Returns a struct tcp_info, which is valid until the next call. */
 struct slice status_tcp_info(const struct sock *s);
 
 /* Writes the rows of /proc/net/tcp or /proc/net/udp. */

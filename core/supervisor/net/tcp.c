@@ -24,7 +24,7 @@ void tcp_keep_alive(struct sock *s)
 static void probe(struct sock *s)
 {
   s->probe_at = node.clock->now + options_value(s, OPTION_KEEP_INTERVAL_S) * SECOND;
-  if (s->retry_at != NEVER) /* the retries find out */
+  if (s->retry_at != NEVER) /* the retransmissions will detect a dead peer */
     return;
   if (s->retries++ >= options_value(s, OPTION_KEEP_COUNT)) {
     connection_send_empty(s, SEGMENT_RESET);

@@ -7,10 +7,10 @@
 /* Takes a segment of TCP. */
 void tcp_take(const struct segment *g);
 
-/* Moves a socket's bytes on, and does what is due. */
+/* Moves a socket's bytes between its pair and the network, and runs its timers that are due. */
 void tcp_pump(struct sock *s);
 
-/* When that must happen again. */
+/* Returns the time at which tcp_pump must run again for this socket. */
 int64_t tcp_due(const struct sock *s);
 
 /* Plans the next keep-alive probe. Call it when the options have changed. */

@@ -163,7 +163,7 @@ static long discard(const struct transfer *x, int copy)
   return n < 0 ? -errno : n;
 }
 
-/* A read with flags or options that the pair does not have. */
+/* Handles a read with flags or options that the pair cannot provide, such as SO_RCVLOWAT. */
 static long read_with_options(struct thread *t, const struct transfer *x,
                               const struct descriptor *d, struct sock *s)
 {
@@ -225,14 +225,14 @@ static long write_to_pair(struct thread *t, const struct transfer *x, const stru
   return transfer_complete(t, &plain, streams_write(t, &plain, d));
 }
 
-/* A write that fits goes past the pair. Each read from our end would wake a program that waits with
- * EPOLLET for room, as Go's runtime does for all of its sockets. */
+/* A write that fits in the send buffer bypasses the pair. Otherwise each read from our end would
+ * wake a program that waits for room with EPOLLET, as Go's runtime does for all of its sockets. */
 long tcp_calls_write(struct thread *t, const struct transfer *x, const struct descriptor *d,
                      struct sock *s)
 {
   struct bytes *out = &s->out.bytes;
   const size_t total = x->buffers.total;
-  if (x->flags & MSG_FASTOPEN) /* as where it is turned off */
+  if (x->flags & MSG_FASTOPEN) /* as on a kernel with Fast Open turned off */
     return -EOPNOTSUPP;
   if (s->state == SOCK_CONNECTING)
     return streams_may_wait(d->copy, x->flags) ? streams_wait(t, d->copy, SO_SNDTIMEO) : -EAGAIN;

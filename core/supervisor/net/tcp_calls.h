@@ -18,7 +18,7 @@ long tcp_calls_read(struct thread *t, const struct transfer *x, const struct des
 long tcp_calls_write(struct thread *t, const struct transfer *x, const struct descriptor *d,
                      struct sock *s);
 
-/* The result of a write to a socket that takes no more bytes. It may send SIGPIPE. */
+/* Returns the result of a write to a socket that takes no more bytes. It may send SIGPIPE. */
 long tcp_calls_fail_write(struct thread *t, struct sock *s, int copy, int flags);
 
 #endif
