@@ -1,5 +1,6 @@
-/* io_submit and its relatives. A request is done before io_submit returns, as Linux does it for a
- * file without direct I/O. So it meets the node's disk and its faults as any other write does. */
+/* io_submit and related calls. Each request completes before io_submit returns, as in Linux for a
+ * file without direct I/O. So it is subject to the node's disk and its faults, like any other
+ * write. */
 #include "supervisor/dispatch/dispatch.h"
 
 #include "supervisor/files/files.h"
@@ -21,7 +22,7 @@ enum { MAX_EVENTS = 65536 };
 static struct context {
   struct context *next;
   const struct process *process;
-  int programs; /* of that process, when the context was made */
+  int programs; /* process->programs when the context was created */
   long
     id; /* the address of an empty page. Libraries look for a ring there, and then make the call */
   struct bytes events; /* of struct io_event */
@@ -156,7 +157,7 @@ static void notify(struct thread *t, int eventfd)
   node.must_poll = 1;
 }
 
-/* Returns 0 once the request has its event; or else as a handler does. */
+/* Performs one request. Returns 0 once its event is queued, and otherwise CALL_PARK or -errno. */
 static long submit(struct thread *t, struct context *c, long pointer_at)
 {
   struct iocb r;

@@ -95,7 +95,8 @@ static long count_bytes(struct thread *t, int fd, unsigned request, long at)
   return report_int(t, at, request == SIOCATMARK ? 0 : socket_calls_count(s, d.copy, request));
 }
 
-/* Any socket would pass a request about interfaces on to the real ones. */
+/* We answer requests about interfaces ourselves, since the kernel would report the machine's real
+ * interfaces on any socket. */
 long call_ioctl(struct thread *t)
 {
   const int fd = (int)t->args[0];

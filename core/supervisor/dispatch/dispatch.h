@@ -13,7 +13,8 @@ typedef long transfer_handler(struct thread *t, const struct transfer *x);
 
 transfer_handler dispatch_read, dispatch_write;
 
-/* Decodes the thread's call, and passes its transfer to the handler; or each one of a batch. */
+/* Decodes the thread's call, and passes its transfer to `handle`. For a batch, it passes each
+ * transfer in turn. */
 long dispatch_transfers(struct thread *t, transfer_decoder *decode, transfer_handler *handle);
 
 long call_copy(struct thread *t);
@@ -37,7 +38,7 @@ long call_ioctl(struct thread *t);
 
 /* --- async.c: Linux's own asynchronous I/O ------------------------------- */
 
-/* Removes all contexts. A start must do so, since their processes have been freed. */
+/* Removes all contexts. Call this at each start, since their processes have been freed. */
 void async_reset(void);
 
 long call_io_setup(struct thread *t);

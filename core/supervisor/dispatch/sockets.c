@@ -18,12 +18,14 @@ static struct sock *find(struct thread *t, int events, struct descriptor *d)
   return socket_calls_find(t, d);
 }
 
-/* Two arguments with a value that the program gives, and with one that it asks for. */
+/* Returns the region for two arguments that pass a value in: its address and its size. */
 static struct region given(const long a[2])
 {
   return (struct region){.at = a[0], .size = (int)a[1]};
 }
 
+/* Returns the region for two arguments that ask for a value: a buffer, and the address of the
+ * buffer's size. */
 static struct region asked(const long a[2])
 {
   return (struct region){.at = a[0], .size_at = a[1]};

@@ -8,7 +8,8 @@
 
 #include <errno.h>
 
-/* The kernel fails a transfer at once on a descriptor of the wrong kind. */
+/* Returns whether the descriptor is closed, or of the wrong kind for the transfer. The kernel fails
+ * such a call at once. */
 static int is_misplaced(const struct transfer *x, const struct descriptor *d)
 {
   return d->copy < 0 || (x->needs_socket && !S_ISSOCK(d->file.st_mode)) ||
