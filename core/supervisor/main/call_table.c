@@ -26,8 +26,8 @@ struct call {
   const char *name;
   long (*handler)(struct thread *t);
   enum call_kind kind;
-  uint32_t action;          /* of the filter */
-  int error;                /* of a refusal */
+  uint32_t action;          /* what the seccomp filter returns */
+  int error;                /* the errno with which a refused call fails */
   transfer_decoder *decode; /* of a read or a write */
 };
 
@@ -270,7 +270,7 @@ static const struct call calls[NODE_CALLS] = {
   ABSENT(userfaultfd),
   ABSENT(kcmp),
 
-  /* We do not have this one. */
+  /* We do not emulate this call. */
   REFUSE(vmsplice, ENOSYS),
 
   /* These would change real files or the machine. */
@@ -290,14 +290,15 @@ static const struct call calls[NODE_CALLS] = {
   REFUSE(adjtimex, EPERM),
   REFUSE(clock_adjtime, EPERM),
 
-  /* The objects of these belong to the machine, so they may lead to other nodes and other runs.
-   * A server gets shared memory of its own, and is refused the others. */
+  /* The objects of these calls belong to the machine, so they could connect a node to other nodes
+   * and other runs. A server gets its own shared memory, and its other calls here are refused. */
   WARN(shmget),
   WARN(semget),
   WARN(msgget),
   WARN(mq_open),
 
-  /* If one of these waits, the watchdog ends the run and names it. So it does for ioctl. */
+  /* If one of these calls blocks, the watchdog ends the run and names the call. The same holds for
+   * ioctl. */
   MAY_BLOCK(msgrcv),
   MAY_BLOCK(msgsnd),
   MAY_BLOCK(semop),
@@ -352,7 +353,8 @@ long call_try(struct thread *t)
     t->short_sleeps = 0;
   if (handler != NULL)
     return handler(t);
-  return t->number >= FIRST_NEW_CALL ? decline(t) : -ENOSYS; /* by the program's own filter */
+  /* The program's own filter caused the stop. */
+  return t->number >= FIRST_NEW_CALL ? decline(t) : -ENOSYS;
 }
 
 enum call_kind call_kind(long number)
@@ -387,7 +389,8 @@ static void emit_load(size_t offset)
   emit(BPF_LD | BPF_W | BPF_ABS, (uint32_t)offset, 0, 0);
 }
 
-/* Makes the jump at a place skip to the next instruction, if its test has this outcome. */
+/* Patches the jump at index `place`, so that it leads to the next instruction to be emitted if its
+ * test has this outcome. */
 static void land(int place, int outcome)
 {
   const uint8_t distance = (uint8_t)(length - place - 1);
@@ -415,7 +418,8 @@ static void emit_condition(const struct condition *c, uint32_t action)
   emit(BPF_RET, action, 0, 0);
 }
 
-/* Whether a call stops a server whatever its arguments, though it may not stop other programs. */
+/* Returns whether a call stops a server whatever its arguments, though it may not stop other
+ * programs. */
 static int stops_servers(const struct call *call)
 {
   return call->handler == call_close || call->handler == call_getsockopt ||

@@ -1,6 +1,6 @@
-/* call_table.h - the system calls at which a program stops, and the filter that is made from them.
- * An old call that the table lacks goes to the kernel without a stop. A new one fails as on an older
- * kernel. */
+/* call_table.h - the system calls at which a program stops, and the seccomp filter that is built
+ * from them. A call that the table lacks goes to the kernel without a stop if its number is below
+ * FIRST_NEW_CALL. Otherwise it fails as on an older kernel. */
 #ifndef HEARSAY_SUPERVISOR_MAIN_CALL_TABLE_H
 #define HEARSAY_SUPERVISOR_MAIN_CALL_TABLE_H
 
@@ -12,12 +12,12 @@ int calls_install_filter(void);
 /* Removes the timers, sockets and so on of the last start, whose processes have been freed. */
 void calls_restart(void);
 
-/* Runs the handler of the thread's call. Returns as a handler does: see calls/calls.h. */
+/* Runs the handler of the thread's call, and returns its result: see calls/calls.h. */
 long call_try(struct thread *t);
 
 enum call_kind call_kind(long number);
 
-/* The name of a call, or its number. It is valid until the next use. */
+/* Returns the name of a call, or its number. It is valid until the next use. */
 const char *call_name(long number);
 
 #endif

@@ -31,7 +31,8 @@ static const char *const reasons[] = {
   [FORK] = "cannot start another process; raise the limit with ulimit -u",
 };
 
-/* In the child. Stops itself if all is there; its exit status is what is missing. */
+/* Runs in the child, and tries what a program needs. The child stops itself so that the parent can
+ * do its checks. The result, which becomes the exit status, names what is missing. */
 static enum need try_as_program(void)
 {
   system_end_with_parent();
@@ -114,7 +115,8 @@ struct probe {
   volatile int missed; /* one more than the index of a call that did not stop */
 };
 
-/* In the child. Makes each call on no descriptor. */
+/* Runs in the child. Makes each socket call on an invalid descriptor, and records the first call
+ * that does not stop. */
 static void make_socket_calls(struct probe *probe)
 {
   system_end_with_parent();

@@ -26,7 +26,7 @@ static int create(const char *path, mode_t mode)
   return open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
 }
 
-/* Holes stay holes. */
+/* Copies a file's bytes, and preserves its holes. Returns 0, or -1. */
 static int copy_bytes(int to, int from)
 {
   for (off_t at = 0; (at = lseek(from, at, SEEK_DATA)) >= 0;) {
@@ -51,7 +51,8 @@ static int copy_file(const char *path, mode_t mode, int from)
 
 /* --- files -------------------------------------------------------------- */
 
-/* Makes the folders around a path, from `start` on. Links are made last, so it follows none. */
+/* Creates the parent folders of a path, beginning after the offset `start`. This never follows a
+ * symbolic link of the node, since links are dumped last. */
 static void make_parents(char *path, size_t start)
 {
   for (char *slash = path + start; (slash = strchr(slash + 1, '/')) != NULL; *slash = '/') {
@@ -60,7 +61,7 @@ static void make_parents(char *path, size_t start)
   }
 }
 
-/* Whether the node has a file of its own at a path, or below it. */
+/* Returns whether the node has a file of its own at a path, or below it. */
 static int has_own_file(const char *path)
 {
   size_t length = strlen(path);
@@ -73,7 +74,8 @@ static int has_own_file(const char *path)
   return 0;
 }
 
-/* A link to the node's own files leads to their copies. */
+/* Copies a symbolic link. An absolute link to one of the node's own files becomes a relative link
+ * to that file's copy. */
 static int copy_link(const char *path, const struct entry *e)
 {
   char target[PATH_MAX] = {0};

@@ -6,8 +6,9 @@
 #ifndef HEARSAY_SUPERVISOR_MAIN_DUMP_H
 #define HEARSAY_SUPERVISOR_MAIN_DUMP_H
 
-/* The folder must exist, and have none of these. Adds a TURN_NOTE_CORE for each core file, and a
- * TURN_NOTE_DUMP_FAILED for each file that it cannot write. */
+/* Writes the dump into `folder`, which must exist and contain none of the names above. Adds a
+ * TURN_NOTE_CORE for each core file, and a TURN_NOTE_DUMP_FAILED for each file that it cannot
+ * write. */
 void dump_node(const char *folder);
 
 #endif

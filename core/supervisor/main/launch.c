@@ -23,8 +23,8 @@
   (PTRACE_O_TRACESECCOMP | PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | \
    PTRACE_O_TRACEEXEC | PTRACE_O_TRACESYSGOOD | PTRACE_O_EXITKILL)
 
-/* These variables differ between two terminals of one user, or two commands in one terminal. They
- * would move the program's addresses. */
+/* Returns whether a variable tends to differ between a user's terminals, or between two commands in
+ * one terminal. Such variables would shift the program's addresses. */
 static int is_fleeting(const char *variable)
 {
   static const char *const starts[] = {
@@ -63,7 +63,7 @@ static void set_limit(int resource, rlim_t value)
   (void)setrlimit((unsigned)resource, &limit);
 }
 
-/* In the child: gives it the same start every time, and executes the program. */
+/* Runs in the child. Sets up the same initial state every time, and executes the program. */
 _Noreturn static void become(char **words, char **environment, const int streams[3],
                              pid_t supervisor)
 {

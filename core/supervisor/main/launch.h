@@ -11,13 +11,13 @@ struct launch {
   char **commands; /* for /bin/sh */
   char **environment;
   const char *folder;
-  int has_stdout; /* or else their stdout is the node's stderr */
+  int has_stdout; /* if 0, their stdout goes to the node's stderr */
 };
 
-/* The same for each of these. */
+/* Starts all programs of a server. They stay stopped until the scheduler runs them. */
 void launch_server(const struct launch *how);
 
-/* Starts one of them again, by its place in the list. */
+/* Starts the server's program with the index `command`, and returns its process. */
 struct process *launch_command(const struct launch *how, int command);
 
 #endif

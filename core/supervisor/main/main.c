@@ -36,7 +36,8 @@ static int supervise(const char *from_name, const char *to_name, char **words, c
   return 0;
 }
 
-/* The simulator would wait for ever for a supervisor that has crashed. */
+/* Ends the engine if a supervisor has crashed. Otherwise the simulator would wait for that
+ * supervisor for ever. */
 static void on_child(int signal_number)
 {
   static const char text[] = "its supervisor crashed\n";
@@ -50,7 +51,8 @@ static void on_child(int signal_number)
   errno = before;
 }
 
-/* SIGTERM must end a supervisor, and reach nothing but our own processes. */
+/* Prepares for end_supervisors: SIGTERM must end a supervisor, and our process group must contain
+ * only our own processes. */
 static void prepare_end(void)
 {
   sigset_t term;

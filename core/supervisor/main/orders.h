@@ -38,26 +38,28 @@ enum order_field {
   ORDER_FIELDS
 };
 
-/* The strings of a field. Each has a zero after its length, and NULL follows the last. */
+/* The strings of a field. Each string ends with a zero byte, which its length does not include.
+ * NULL follows the last item. */
 struct strings {
   char **items;
   size_t *lengths;
   size_t count;
 };
 
-/* All zeroes is an empty one. */
+/* A parsed order. A zeroed struct is an empty order. */
 struct order {
   struct strings fields[ORDER_FIELDS];
   int64_t msg_id;
 };
 
-/* Replaces an order by that of a line. Returns 0, or -1 if the line is no JSON object. */
+/* Parses a line into `o`, and frees the strings that `o` had before. Returns 0, or -1 if the line
+ * is not a JSON object. */
 int order_read(struct order *o, struct slice line);
 
-/* The first string of a field; "" if it has none. */
+/* Returns the first string of a field; "" if it has none. */
 const char *order_text(const struct order *o, enum order_field field);
 
-/* Whether it is a whole init. */
+/* Returns whether an order is an init with all required fields. */
 int order_is_init(const struct order *o);
 
 #endif

@@ -6,9 +6,10 @@
 
 enum { MAX_RECORDED_BYTES = 32 << 20 };
 
-static struct bytes turns;        /* each after its length; empty if they were too many */
-static size_t next_at;            /* in them; at their end unless a rerun is under way */
-static uint64_t sent, sent_again; /* hashes of all messages */
+/* Each turn follows its length; empty if the turns took too much memory. */
+static struct bytes turns;
+static size_t next_at; /* the offset of the next turn; at the end unless a rerun is under way */
+static uint64_t sent, sent_again; /* hashes of all messages of the run, and of the rerun */
 
 void rerun_record(struct slice turn)
 {

@@ -1,8 +1,8 @@
 /* rerun.h - runs a server's node again from its start, without the simulator.
  *
- * We learn that a thread spins only after it has spun for some real time. If it counts its tries, its
- * state is then not repeatable. But a node follows from its turns alone. So we keep them, take them
- * all again, and this time single-step that thread: see scheduler/spinning.h. */
+ * We learn that a thread spins only after it has spun for some real time. If it counts its tries,
+ * its state is then not repeatable. But a node's behaviour depends only on its turns. So we record
+ * them, replay them all, and this time single-step that thread: see scheduler/spinning.h. */
 #ifndef HEARSAY_SUPERVISOR_MAIN_RERUN_H
 #define HEARSAY_SUPERVISOR_MAIN_RERUN_H
 
@@ -11,14 +11,15 @@
 /* Keeps a turn that the simulator has sent. */
 void rerun_record(struct slice turn);
 
-/* Call it after a failure. Returns whether a rerun may avoid that, and has begun. */
+/* Call this after a failure. If a rerun may avoid the failure, it begins the rerun and returns 1.
+ * Otherwise it returns 0. */
 int rerun_begin(void);
 
-/* Returns whether a rerun is under way. Then `turn` gets its next one. */
+/* Returns whether a rerun is under way. If so, stores its next turn in `turn`. */
 int rerun_next_turn(struct slice *turn);
 
-/* Call it with the messages of each answer. Returns whether the simulator already has this answer.
- * Fails if the rerun has sent other messages than the run. */
+/* Call this with the messages of each answer. Returns whether the simulator already has this
+ * answer. Fails the node if the rerun has sent different messages than the run. */
 int rerun_repeats_answer(struct slice messages);
 
 #endif

@@ -41,6 +41,6 @@ void restarts_replace_root(const struct launch *how)
   node.root->started_at = node.clock->now + node.root->pause;
   node_thread(node.root->id)->stalled_until = node.root->started_at;
   for (struct process *p = node.processes; p != NULL; p = p->next)
-    if (p->is_root && p->has_ended) /* one signal has ended several */
+    if (p->is_root && p->has_ended) /* one signal may have ended several roots */
       node.root = p;
 }

@@ -8,7 +8,7 @@
  * waits 100 ms. That doubles, up to 1.6 s, while it keeps ending within a second. */
 void restarts_replace_root(const struct launch *how);
 
-/* Whether node.root has succeeded and left a process behind, as a daemon does. */
+/* Returns whether node.root has succeeded and left a process behind, as a daemon does. */
 int restarts_is_daemon(void);
 
 #endif

@@ -46,7 +46,7 @@ static int try_call(struct thread *t)
     (void)inject_call(t, SYS_getpid, t->args);
   processor_answer(t, result);
   schedule_note_answer(call_kind(t->number));
-  return is_interrupted; /* before another thread takes the signal */
+  return is_interrupted; /* it must run before another thread can take the signal */
 }
 
 static void step(struct thread *t)

@@ -5,7 +5,7 @@
 #include "supervisor/tracee/node.h"
 
 /* Queues the input for the program's stdin. Then runs threads until all wait, or for a millisecond.
- * Returns when the node wants to run again. */
+ * Returns the time at which the node wants to run again. */
 int64_t run_threads(int64_t now, struct slice input);
 
 #endif

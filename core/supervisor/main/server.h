@@ -4,7 +4,8 @@
 
 #include "base/bytes.h"
 
-/* Prepares a run. Only its first start makes the files, since a server may change them. */
+/* Prepares a run. Only the first start in a run creates the server's files, since the server may
+ * change them afterwards. */
 void server_reset(void);
 
 /* Takes a message of the simulator: a segment, an order, or a request for a client program. */
@@ -16,7 +17,7 @@ void server_note_ports(void);
 /* Handles the end of node.root. Returns 1 if the node goes on, since that program starts again. */
 int server_take_exit(void);
 
-/* Whether the shell of a server has ended because it could not find or run a command. */
+/* Returns whether the shell of a server has ended because it could not find or run a command. */
 int server_lacks_command(void);
 
 #endif

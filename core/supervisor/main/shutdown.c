@@ -51,7 +51,8 @@ static void terminate_orphans(int command)
   }
 }
 
-/* One that has ended comes first, since nothing else will announce its end. */
+/* Returns a remaining root, or NULL. It prefers a root that has already ended, since nothing else
+ * would report that end. */
 static struct process *next_root(void)
 {
   struct process *found = NULL;

@@ -1,17 +1,17 @@
-/* shutdown.h - asks a server's programs to end, as systemd and Docker do. The simulator
- * keeps the grace period, and kills the node after it. */
+/* shutdown.h - asks a server's programs to end, as systemd and Docker do. The simulator times the
+ * grace period, and kills the node when it ends. */
 #ifndef HEARSAY_SUPERVISOR_MAIN_SHUTDOWN_H
 #define HEARSAY_SUPERVISOR_MAIN_SHUTDOWN_H
 
-/* Sends SIGTERM to each program. The shell that has started one gets none. A process that outlives
- * its program gets it then. */
+/* Sends SIGTERM to each program, but not to the shell that started it. A process that outlives its
+ * program gets SIGTERM when that program ends. */
 void shutdown_begin(void);
 
-/* The programs start anew. */
+/* Clears the state of a shutdown. Call this when the programs start again. */
 void shutdown_forget(void);
 
-/* Reports the end of node.root during a shutdown. Returns whether one has begun. Then node.root is
- * another program, or NULL after the last one. */
+/* If no shutdown has begun, returns 0. Otherwise it reports the end of node.root, sets node.root to
+ * another program or to NULL after the last program, and returns 1. */
 int shutdown_take_exit(void);
 
 #endif

@@ -175,7 +175,7 @@ static void take_server_turn(const struct turn_head *head, struct slice line, in
     take_kernel_turn(to);
     return;
   }
-  if (threads_are_done()) { /* an earlier turn has told that */
+  if (threads_are_done()) { /* an earlier turn has reported the end */
     answer(to, NEVER, TURN_RUNS);
     return;
   }
@@ -212,7 +212,7 @@ static void take_turn(struct slice turn, int to, char **words, const char *profi
     const int is_cut_short = head.todo == TURN_KILL && node.root != NULL && !threads_are_done();
     write_profile(profile);
     threads_kill_all();
-    if (is_cut_short) /* a program that exits is back too soon for that */
+    if (is_cut_short) /* only after a kill: a program that exits restarts too soon for eviction */
       drive_evict_all();
     if (loses_power) {
       lost_writes = drive_lose_power(head.seed, head.todo == TURN_ZERO_TAIL);
@@ -240,7 +240,8 @@ static void take_turn(struct slice turn, int to, char **words, const char *profi
   answer(to, wake, status_of_node());
 }
 
-/* This turn is no part of the run, so a rerun does not hear of it. Returns whether it is one. */
+/* Handles a turn if it is a TURN_DUMP, and returns whether it was. Such a turn is not part of the
+ * run, so it is not recorded for a rerun. */
 static int take_dump(struct slice turn, int to)
 {
   struct turn_head head;
@@ -268,7 +269,7 @@ void turns_serve(int from, int to, char **words, const char *profile)
   if (setjmp(node.on_failure) != 0) {
     threads_kill_all();
     if (node.clock != NULL)
-      (void)shortcuts_collect(); /* its last words */
+      (void)shortcuts_collect(); /* collect the program's last output */
     if (!rerun_begin()) {
       notes_add(TURN_NOTE_FAILURE, node.failure);
       answer(to, NEVER, TURN_FAILED);
