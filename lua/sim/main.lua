@@ -43,9 +43,10 @@ local function help_on(topic, ...)
     and help().overview() .. (commands.topics and "\n" .. topics.list() or "")
     or topic == "format" and help().format()
     or (topic == "node" or commands.find(topic)) and help().command(topic)
-    or topic == "live" and live_help(...)
-    or topics.show(topic)
+    or topic == "live" and (live_help(...) or topics.show(topic))
+    or ... == nil and topics.show(topic)
     or topics.look_up(table.concat({ topic, ... }, " "))
+    or topics.show(topic)
   if not text then
     local meant = command_line.nearest(topic,
       lists.append({ "format", "node", table.unpack(commands.names) }, topics.names()))

@@ -9,15 +9,17 @@ local lists = require "sim.base.lists"
 local manual = require "sim.cli.manual"
 local markdown = require "sim.cli.markdown"
 local program = require "cli.program"
+local search = require "sim.cli.search"
 local sections = require "sim.cli.sections"
 local sorted = require "hearsay.sorted"
+local stems = require "sim.cli.stems"
 local terminal = require "cli.terminal"
-local usage = require "cli.usage"
 
 local topics = {}
 
 local WIDTH, WIDEST, NARROWEST = 80, 110, 40 -- columns
-local LISTED = 12 -- the maximum number of sections that a search lists
+local LISTED = 5 -- the maximum number of sections that a search shows
+local INDENT = "      " -- of the line that a search quotes from a section
 
 --- Maps each topic of an earlier release to the place where its text is now.
 topics.MOVED = {
@@ -98,7 +100,7 @@ function topics.list()
   end
   table.insert(out, ("%s help index says what each is about; help api lists the Lua modules.")
     :format(program.sim))
-  table.insert(out, "Any other word is looked up in the options and the whole manual.")
+  table.insert(out, "Any other words are looked up in the options and the whole manual.")
   return table.concat(out, "\n") .. "\n"
 end
 
@@ -170,59 +172,54 @@ function topics.show(name)
   return section and render(section.text, section.page) or source_of(name)
 end
 
--- Lists the first LISTED entries under a title, and counts the rest.
----@param title string
----@param entries string[]
+-- Cuts a passage to the first line that shows the most words of the query. It prefers a line that
+-- begins with a clause.
+---@param passage string
+---@param query string[] stems
 ---@return string
-local function listing(title, entries)
-  local lines = { title, table.unpack(entries, 1, math.min(#entries, LISTED)) }
-  if #entries > LISTED then
-    table.insert(lines, ("  and %d more"):format(#entries - LISTED))
+local function excerpt(passage, query)
+  local best, most = "", -1
+  for start in passage:gmatch("()%S+") do
+    local rest = (start > 1 and "... " or "") .. passage:sub(start)
+    local line = layout.cut(rest, WIDTH - #INDENT)
+    local visible = stems.of(line)
+    local count = #lists.filter(query, function(stem) return lists.contains(visible, stem) end)
+    local begins_clause = start == 1 or passage:sub(start - 2, start - 2):find("[.,:;|]")
+    local score = count + (begins_clause and 0.5 or 0)
+    if score > most then
+      best, most = line, score
+    end
   end
-  return table.concat(lines, "\n") .. "\n"
+  return best
 end
 
----@param section sim.Section
----@return string
-local function command_for(section)
-  return ("  %s help %s"):format(program.sim, section.address)
-end
-
--- Searches the manual's headings. Returns the texts to print: the best matching section, if there
--- is one, and a list of the other matches.
+-- Returns the texts to print for the results of a search. If the words are the heading of the best
+-- section, that section is printed whole. Each other section gets its command and one of its lines.
+---@param results sim.SearchResult[]
 ---@param words string
 ---@return string[] parts
-local function in_headings(words)
-  local parts, found, best = {}, sections.search(words)
-  if best then
-    table.insert(parts, render(best.text, best.page))
+local function shown(results, words)
+  local parts, lines = {}, {}
+  local whole = results[1] and results[1].is_exact and results[1].section
+  if whole then
+    table.insert(parts, render(whole.text, whole.page))
   end
-  if best and best.level > 1 then
-    table.insert(parts, ("The whole page: %s help %s\n"):format(program.sim, best.page.topic))
+  if whole and whole.level > 1 then
+    table.insert(parts, ("The whole page: %s help %s\n"):format(program.sim, whole.page.topic))
   end
-  local others = lists.filter(found, function(section) return section ~= best end)
-  if others[1] then
-    local title = best and "See also:" or "Sections:"
-    table.insert(parts, listing(title, lists.map(others, command_for)))
+  for i = whole and 2 or 1, math.min(#results, LISTED) do
+    local section, passage = results[i].section, results[i].passage
+    table.insert(lines, ("  %s help %s\n%s%s\n"):format(program.sim, section.address, INDENT,
+      excerpt(passage ~= "" and passage or section.title, stems.of(words))))
+  end
+  if lines[1] then
+    table.insert(parts, (whole and "See also:\n" or "Sections:\n") .. table.concat(lines))
   end
   return parts
 end
 
--- Searches the manual's full text. Returns one text that lists the matching passages, or an empty
--- list if there are none.
----@param words string
----@return string[] parts
-local function in_text(words)
-  local entries = lists.map(sections.mention(words), function(found)
-    local lines = { command_for(found.section) }
-    usage.row(lines, "", found.passage, 6)
-    return table.concat(lines, "\n")
-  end)
-  return { entries[1] and listing("Mentioned in:", entries) }
-end
-
---- Looks up words that are not a topic. It searches the glossary, the options and the headings, and
---- also the full text if no heading matches. Returns nil if nothing matches.
+--- Looks up words that are not a topic in the glossary, the options and the sections of the manual.
+--- Returns nil if nothing matches.
 ---@param words string
 ---@return string?
 function topics.look_up(words)
@@ -230,16 +227,13 @@ function topics.look_up(words)
   -- So search for the heading alone.
   local anchor = words:match("^%S+#(%S+)$")
   words = anchor and anchor:gsub("%-", " ") or words
-  local parts, headings = {}, {}
-  if not words:find("^%-") then
-    local glossary = assert(sections.at(sections.GLOSSARY)).page
-    parts = lists.map(sections.define(words), function(entry)
-      return render(("%s: %s"):format(entry.term, entry.meaning), glossary)
-    end)
-    headings = in_headings(words)
-  end
+  local is_option = words:find("^%-")
+  local glossary = assert(sections.at(sections.GLOSSARY)).page
+  local parts = lists.map(is_option and {} or search.glossary(words), function(entry)
+    return render(("%s: %s"):format(entry.term, entry.meaning), glossary)
+  end)
   lists.append(parts, help.option(words))
-  lists.append(parts, headings[1] and headings or in_text(words))
+  lists.append(parts, shown(is_option and search.option(words) or search.words(words), words))
   return parts[1] and table.concat(parts, "\n")
 end
 

@@ -206,30 +206,35 @@ describe("help", function()
     assert.is_nil(topics.look_up("--leader"))
   end)
 
-  it("falls back on the full text, and quotes it", function()
+  it("searches the full text, and quotes it", function()
     assert.matches("help faults#shutdowns%-and%-resets\n[^\n]*gets SIGTERM",
       hearsay("help sigterm").out)
     assert.matches("help application#fix%-it\n", topics.look_up("idempotency keys"))
-    assert.matches("seccomp=unconfined", topics.look_up("docker"))
-    assert.not_matches("Mentioned in", topics.look_up("calibration"))
+    assert.matches("help limits#docker%-and%-wsl\n +Docker forbids", topics.look_up("docker"))
   end)
 
-  it("lists only sections that it can open", function()
-    local addresses = lists.matches(topics.look_up("run"), "\n  %S+ help (%S+)")
-    assert.equal(12, #addresses)
-    for _, address in ipairs(addresses) do
-      assert(topics.show(address), address)
+  it("lists five sections that it can open, and quotes one line of each", function()
+    local lines = shell.lines(topics.look_up("replies"):match("Sections:\n(.*)"))
+    assert.equal(10, #lines)
+    for i = 1, #lines, 2 do
+      assert(topics.show(lines[i]:match("^  %S+ help (%S+)$")), lines[i])
+      assert.matches("^      .*[Rr]epl", lines[i + 1])
+      assert(utf8.len(lines[i + 1]) <= 80, lines[i + 1])
     end
   end)
 
-  it("finds nothing for a part of a word, a pattern, or a table's own header", function()
-    for _, words in ipairs({ "", " ", "#", "%", ".*", "[", "eader", "term meaning", "---",
-      "\255" }) do
+  it("searches for several words even if the first is a topic", function()
+    assert.matches("^Sections:\n[^\n]*help lua#profiling\n", hearsay("help lua profiling").out)
+  end)
+
+  it("finds nothing for a part of a word, a pattern, or a word such as the", function()
+    for _, words in ipairs({ "", " ", "#", "%", ".*", "[", "eader", "the", "---", "\255" }) do
       assert.is_nil(topics.look_up(words), words)
     end
-    local wrong = hearsay("help no such words")
+    assert.not_matches("term: meaning", topics.look_up("term"))
+    local wrong = hearsay("help purple giraffes")
     assert.equal(254, wrong.status)
-    assert.matches('no help on "no such words"', wrong.err, 1, true)
+    assert.matches('no help on "purple giraffes"', wrong.err, 1, true)
   end)
 
   it("lists apart the options that the search writes", function()
