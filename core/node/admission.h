@@ -10,10 +10,11 @@
  * it. Then the node reads on, handles such messages at once, and queues the requests as text. When
  * the queue is full, the node stops reading if it can. Otherwise its oldest requests get error 11.
  *
- * So do requests that have waited too long. Under `hearsay live node` there is always a longest
- * wait. And a node that must read on allows only a short wait while it is flooded: requests come
- * faster than it finishes them, its queue has not been empty for the longest wait, and the queue
- * holds more requests than the node has finished in that time.
+ * A queued request also gets error 11 if it waits too long. Under `hearsay live node`, the limit is
+ * always at most ADMISSION_MAX_WAIT_US. A node that cannot stop reading uses the shorter
+ * ADMISSION_FLOODED_WAIT_US while it is flooded. It is flooded if requests come faster than it
+ * finishes them, its queue has not been empty for ADMISSION_MAX_WAIT_US, and the queue holds more
+ * requests than the node has finished in that time.
  *
  * Peers may forward a flood too. So once an overloaded node has very many tasks, it answers their
  * requests with error 11, and queues their one-way messages. lua/docs/limits.md lists the floods
@@ -87,8 +88,9 @@ enum admission_way admission_next_way(const struct admission *a);
 
 void admission_start(struct admission *a, struct slice line);
 
-/* Handles a line at once if it must not wait, such as a reply or a peer's message. Otherwise it
- * queues the line, or refuses it if it is a peer's request to an overloaded node. */
+/* Handles a line at once if it must not wait, such as an awaited reply or a peer's message, and
+ * queues any other line. The exception is an overloaded node with ADMISSION_PEER_TASKS tasks, which
+ * refuses its peers' requests and queues their one-way messages. */
 void admission_sort(struct admission *a, struct slice line);
 
 /* Refuses the oldest queued requests while they have waited too long or the queue is overfull. Then

@@ -1,7 +1,8 @@
 /* drops.h - the record of the messages that the network has dropped, each with its reason.
  *
  * The journal cannot tell a dropped message from one that is still waiting, since neither has an
- * arrival. So the network writes a line here whenever it drops a message that is in the journal:
+ * arrival. So the network writes a line here for each dropped message up to the journal's highest
+ * id, until this record exceeds JOURNAL_BYTES:
  *
  *   {"time":1500000,"id":42,"reason":"partition"}
  *

@@ -1,8 +1,8 @@
 /* ignored_cas.h - finds the handlers of scripts that acknowledge a request although its last
  * compare-and-set at a key-value service has failed.
  *
- * This follows each handler from the cas that it sends, over the service's answer, to its own reply.
- * A `task` identifies a running handler, and is never dereferenced. */
+ * It tracks three steps of each handler: the cas that it sends, the service's answer, and the
+ * handler's own reply. A `task` identifies a running handler, and is never dereferenced. */
 #ifndef HEARSAY_SIM_OBSERVERS_IGNORED_CAS_H
 #define HEARSAY_SIM_OBSERVERS_IGNORED_CAS_H
 

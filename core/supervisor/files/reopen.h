@@ -5,7 +5,8 @@
 
 #include "supervisor/files/tree.h"
 
-/* Notes that a content has taken the place of a real file. */
+/* Notes that the node's copy `c` has replaced the real file at `path`, so that reopen_stale_files
+ * redirects the file's open descriptors. */
 void reopen_later(const char *path, const struct stat *real, struct content *c);
 
 /* Points the stale descriptors of a thread's process at the node's copies. The thread must be

@@ -88,7 +88,8 @@ long datagrams_connect(const struct thread *t, struct sock *s, struct region add
 
 /* --- sending ------------------------------------------------------------ */
 
-/* Finds where the thread's call sends to. Returns 0, or -errno. */
+/* Stores the datagram's destination in `to`: the address in the call, or else the socket's
+ * connected peer. Returns 0, or -errno. */
 static int read_destination(const struct thread *t, const struct transfer *x, const struct sock *s,
                             struct address *to)
 {

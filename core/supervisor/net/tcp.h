@@ -4,7 +4,7 @@
 
 #include "supervisor/net/sock.h"
 
-/* Takes a segment of TCP. */
+/* Handles an incoming TCP segment. */
 void tcp_take(const struct segment *g);
 
 /* Moves a socket's bytes between its pair and the network, and runs its timers that are due. */

@@ -42,7 +42,8 @@ void schedule_charge_shortcuts(long calls);
 /* Adds to the processor time of a thread. */
 void schedule_note_use(struct thread *t, int64_t ns);
 
-/* Notes that we have answered a call. Unless it is quiet, another thread may run next. */
+/* Notes that we have answered a system call. Another thread may run next, unless `kind` is
+ * CALL_QUIET. */
 void schedule_note_answer(enum call_kind kind);
 
 /* Notes that all threads are waiting. This resets the cost of a call, which grows while the node

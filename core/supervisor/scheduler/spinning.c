@@ -153,7 +153,9 @@ int spinning_plan_steps(void)
   return 1;
 }
 
-/* After some seconds the thread runs freely again. Its spin may have led to a long computation. */
+/* Single-steps the thread MAX_LAP_STEPS times and then stalls it, unless a call or a signal stops
+ * it first. The thread runs freely instead if the signal to deliver is fatal, or once its stalls
+ * total WATCHDOG_BUSY_S, since its spin may have given way to a long computation. */
 static enum spinning take_steps(struct thread *t, long *signal_number, int *status)
 {
   if (t->spin.stalled >= WATCHDOG_BUSY_S * SECOND ||
