@@ -1,4 +1,4 @@
-/* timer_data.h - the fields of a timer, for timer.c and for code that inspects or observes a node. */
+/* timer_data.h - the fields of a timer, for timer.c and for code that looks into a node. */
 #ifndef HEARSAY_NODE_TIMER_DATA_H
 #define HEARSAY_NODE_TIMER_DATA_H
 
