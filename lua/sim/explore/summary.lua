@@ -7,6 +7,7 @@ local fault_records = require "sim.nemesis.faults"
 local format = require "sim.base.format"
 local header = require "sim.show.header"
 local lists = require "sim.base.lists"
+local services = require "sim.explore.strategies.services"
 local totals_of = require "sim.explore.totals"
 local tried = require "sim.verdict.tried"
 
@@ -143,12 +144,26 @@ local function checks_off(omissions)
   end)
 end
 
+-- Returns the effects of a search's faults. If it has disturbed declared services, `cut` gets the
+-- name of their outages, since it then need not have separated any nodes.
+---@param totals sim.Totals
+---@return sim.Effects[]
+local function faults_of(totals)
+  local has_outages = lists.find(totals.styles, function(style)
+    return style.name == services.name and style.seeds > 0
+  end)
+  return lists.map(totals.tried.faults, function(sum)
+    return has_outages and sum.fault == "cut"
+      and setmetatable({ fault = "outages of services" }, { __index = sum }) or sum
+  end)
+end
+
 -- Adds what a search without a failure has tried, for a terminal.
 ---@param page sim.ScreenPage
 ---@param totals sim.Totals
 local function add_tried_in_words(page, totals)
   local record = totals.tried
-  add_faults(page, record.faults, totals["valid-count"] > 0)
+  add_faults(page, faults_of(totals), totals["valid-count"] > 0)
   add_rows(page, "Also passed", { totals["challenge-seeds"] and totals["challenge-seeds"] > 0
     and not lists.find(totals.doubts, function(doubt) return doubt.kind == "challenge" end)
     and ("the challenge's own test, with %s"):format(
