@@ -34,6 +34,8 @@ local workloads = require "sim.workloads"
 ---@field private run sim.Run
 ---@field private lines sim.JournalLine[] the journal's lines about messages to nodes
 ---@field private dropped table<integer, sim.Drop> maps the id of a message to its drop
+---@field private dropped_lines sim.JournalLine[] the lines that send a message between nodes which
+---   was dropped, and never arrived
 ---@field private places table<string, integer> the index of each node
 ---@field private tracer table see hearsay.tracer
 local Carriers = {}
@@ -53,7 +55,7 @@ function Carriers:text_of(line)
   return self.run.journal:sub(line.message, line.to - #"}")
 end
 
--- Passes every message to the tracer.
+-- Passes every message to the tracer, and collects the dropped lines.
 ---@package
 function Carriers:trace()
   local places, sends, has_arrived = self.places, {}, {}
@@ -75,6 +77,7 @@ function Carriers:trace()
   for _, line in ipairs(self.lines) do
     if line.is_send and places[line.src] and not has_arrived[line.id] then
       self.tracer:take(self:text_of(line), places[line.src], places[line.dest], clock_of(line))
+      lists.append(self.dropped_lines, { self.dropped[tonumber(line.id)] and line })
     end
   end
 end
@@ -101,7 +104,7 @@ function value_messages.read(run)
     from = to + 2
   end
   local self = setmetatable({ run = run, lines = lines, senders = senders, places = places,
-    dropped = drops.read(run),
+    dropped = drops.read(run), dropped_lines = {},
     tracer = tracers.new(#run.opts.nodes, workloads.get(run.workload).spreads or "") }, Carriers)
   self:trace()
   return self
@@ -183,15 +186,10 @@ end
 ---@param arrival sim.Carrier a message that mentions the value, and that was delivered
 ---@return sim.Carrier?
 function Carriers:dropped_follow_up(value, arrival)
-  local is_delivered = {}
-  for _, line in ipairs(self.lines) do
-    is_delivered[line.id] = is_delivered[line.id] or not line.is_send
-  end
-  for _, line in ipairs(self.lines) do
+  for _, line in ipairs(self.dropped_lines) do
     local is_same_pair = line.src == arrival.src and line.dest == arrival.dest
       or line.src == arrival.dest and line.dest == arrival.src
-    local is_dropped = not is_delivered[line.id] and self.dropped[tonumber(line.id)]
-    local message = is_same_pair and is_dropped and self:time_of(line) >= arrival.received_us
+    local message = is_same_pair and self:time_of(line) >= arrival.received_us
       and self:carrier_of(line, value)
     if message and message.kind ~= arrival.kind then
       return message
