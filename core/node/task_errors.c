@@ -148,16 +148,13 @@ int task_find_handler(lua_State *L, lua_Debug *handler)
   return find_handler(L, node_of(L)->current, handler);
 }
 
-int task_find_place(const struct task *t, struct error *place)
+int task_find_place(const struct task *t, lua_Debug *place)
 {
-  lua_Debug frame;
-  if (frames_find_script(t->co, 0, &frame) || find_handler(t->co, t, &frame))
-    error_set(place, "%s:%d", frame.short_src, frame.currentline);
-  else if (t->spawned_at > 0)
-    error_set(place, "%s:%d", t->spawned_in, t->spawned_at);
-  else
-    return 0;
-  return 1;
+  if (frames_find_script(t->co, 0, place) || find_handler(t->co, t, place))
+    return 1;
+  memcpy(place->short_src, t->spawned_in, sizeof place->short_src);
+  place->currentline = t->spawned_at;
+  return t->spawned_at > 0;
 }
 
 /* Logs a traceback, with an excerpt of the source line of the error, and the place where the task
@@ -175,7 +172,7 @@ static void log_traceback(lua_State *L, const char *error, const char *traceback
   const int has_call = excerpt_find_call(L, error, &call);
   if (has_call || task_find_handler(L, &call)) {
     if (!has_call)
-      error_set(&origin, "\n\t> The error comes from a return of the handler at %s:%d",
+      error_set(&origin, "\n\t> The error is in a return statement of the handler at %s:%d",
                 call.short_src, call.currentline);
     const uint64_t place = hash_bytes(call.source, call.srclen, (uint64_t)call.currentline);
     if (place != n->quoted_place)

@@ -39,7 +39,8 @@ int task_find_handler(lua_State *L, lua_Debug *handler);
 
 /* Finds the script's file and line at which a task waits for a reply. If a tail call has removed
  * that line from the stack, it uses the first line of the task's handler, or the line that spawned
- * the task. Returns 1, or 0 for a task of the library. */
-int task_find_place(const struct task *t, struct error *place);
+ * the task. Only `short_src` and `currentline` of the place are set. Returns 1, or 0 for a task of
+ * the library. */
+int task_find_place(const struct task *t, lua_Debug *place);
 
 #endif

@@ -39,9 +39,14 @@ describe("a call that times out", function()
   end)
 
   it("is one of some calls if other replies come in time", function()
-    assert.matches("^Some calls at %S+:%d+ timed out after 200 ms, but their replies came after "
-      .. "%d+ to [%d,]+ ms%.$", (time_outs(CALL:format(0.2),
+    assert.matches("^Some calls at %S+:%d+ timed out after 200 ms, before their replies came%. "
+      .. "Those took %d+ to [%d,]+ ms%.$", (time_outs(CALL:format(0.2),
       "--rate 20 --latency 100 --latency-dist exponential")))
+  end)
+
+  it("shares a row with the other lines that have the same times", function()
+    assert.matches("^The calls at %S+:%d+ and %S+:%d+ time out after 100 ms, but [^\n]*$",
+      (time_outs(CALL:format(0.1) .. "\n" .. CALL:format(0.1), "--latency 100")))
   end)
 
   it("is not named if no reply arrives", function()
@@ -72,7 +77,7 @@ describe("a node whose handler returns nothing to clients", function()
 
   it("is named with the handler, together with the nodes that do the same", function()
     assert.matches('^n1 answered none of the "echo" requests of its clients%. The handler at '
-      .. "%S+:%d+ returned nothing there each time%.$", no_reply(""))
+      .. "%S+:%d+ returned nothing for them%.$", no_reply(""))
     assert.matches("^n1 and n2 answered none .* of their clients", no_reply("", "--node-count 3"))
   end)
 
@@ -80,6 +85,21 @@ describe("a node whose handler returns nothing to clients", function()
     assert.equal("", no_reply("node.spawn(node.reply, msg, reply)"))
     assert.equal("", no_reply("package.loaded.has_run = package.loaded.has_run "
       .. "or node.reply(msg, reply) or true"))
+  end)
+
+  it("shares a row with a node that got no requests of some type", function()
+    local text = said("No reply", [[for _, name in ipairs({ "read", "write", "cas" }) do
+      node.on(name, function()
+        if node.id == "n0" then return { type = "error", code = 11 } end
+      end)
+    end]], "-w lin-kv --node-count 3 --concurrency 6 --rate 30")
+    assert.matches('^n1 and n2 answered none of the "cas", "read" and "write" [^\n]*$', text)
+  end)
+
+  it("is named with a count if it returns its answer to the other requests", function()
+    assert.matches('^n1 did not answer 2 of the "echo" requests of its clients%.',
+      no_reply([[package.loaded.count = (package.loaded.count or 0) + 1
+        if package.loaded.count ~= 2 and package.loaded.count ~= 3 then return reply end]]))
   end)
 
   it("is not named if the handler still waits", function()

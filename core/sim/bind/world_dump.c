@@ -253,9 +253,9 @@ static void set_late_call(lua_State *L, const char *field, struct late_call call
 }
 
 /*** Returns the lines of scripts whose calls got replies after their time-outs.
- * @treturn {table,...} for each, its `place`, the ranges `min_timeout_us` to `max_timeout_us` and
- *   `min_reply_us` to `max_reply_us`, and the `first` and `last` call, with `sent_us` and
- *   `replied_us`; see core/sim/observers/late_replies.h
+ * @treturn {table,...} for each, its `place`, `request` and `has_retries`, the ranges
+ *   `min_timeout_us` to `max_timeout_us` and `min_reply_us` to `max_reply_us`, and the `first` and
+ *   `last` call, with `sent_us` and `replied_us`; see core/sim/observers/late_replies.h
  * @treturn integer the shortest time-out that any reply has met, in microseconds; or 0 */
 static int late_replies(lua_State *L)
 {
@@ -265,7 +265,11 @@ static int late_replies(lua_State *L)
     if (line->count == 0)
       continue;
     lua_newtable(L);
-    set_string(L, "place", line->place.text);
+    lua_pushfstring(L, "%s:%d", line->file.text, line->line);
+    lua_setfield(L, -2, "place");
+    set_string(L, "request", line->request);
+    lua_pushboolean(L, line->has_retries);
+    lua_setfield(L, -2, "has_retries");
     set_integer(L, "min_timeout_us", line->min_timeout_us);
     set_integer(L, "max_timeout_us", line->max_timeout_us);
     set_integer(L, "min_reply_us", line->min_reply_us);
@@ -280,7 +284,8 @@ static int late_replies(lua_State *L)
 
 /*** Returns the lines of scripts whose failed cas was the last before a handler's acknowledgement.
  * @treturn {table,...} for each, its `place`, and the `type` and `count` of those requests.
- *   `unwritten` counts those in which no earlier cas had succeeded either */
+ *   `unwritten` counts those in which no earlier cas had succeeded either, and `after_read` those
+ *   of them that had read from a store */
 static int ignored_cas(lua_State *L)
 {
   const struct ignored_cas *c = &world_check(L)->world->ignored_cas;
@@ -293,6 +298,7 @@ static int ignored_cas(lua_State *L)
     set_string(L, "type", line->type);
     set_integer(L, "count", (int64_t)line->acknowledged);
     set_integer(L, "unwritten", (int64_t)line->unwritten);
+    set_integer(L, "after_read", (int64_t)line->after_read);
     lua_rawseti(L, -2, (lua_Integer)lua_rawlen(L, -2) + 1);
   }
   return 1;

@@ -16,6 +16,18 @@ static int handles_request(const struct task *t)
          !t->message.in_reply_to.is_there;
 }
 
+/* Returns the type of the request that a task handles, or an empty slice. */
+static struct slice request_of(const struct task *t)
+{
+  return handles_request(t) ? (struct slice){t->figure->name, t->figure->length} : SLICE("");
+}
+
+/* Returns whether a task calls a receiver at which its last time-out occurred. */
+static int is_retry(const struct task *t)
+{
+  return t->rpc_dest == t->expired_dest;
+}
+
 void requests_note_sent(struct member *m, const struct node *n, struct slice dest,
                         struct slice line)
 {
@@ -54,17 +66,21 @@ void requests_note_empty_return(struct member *m, const struct task *handler, st
 void requests_note_time_out(struct member *m, const struct task *asker)
 {
   struct world *w = m->world;
-  struct error place;
+  lua_Debug place;
   unanswered_note_time_out(&w->unanswered, slice_of(m->name), asker->rpc_id);
   ignored_cas_forget(&w->ignored_cas, asker);
   if (!task_find_place(asker, &place))
     return;
   const struct timed_out_call call = {.node = slice_of(m->name),
                                       .msg_id = asker->rpc_id,
-                                      .place = place.text,
+                                      .file = place.short_src,
+                                      .line = place.currentline,
+                                      .request = request_of(asker),
                                       .timeout_us = asker->rpc_timeout_us,
                                       .sent_us =
                                         asker->waiter.item.deadline_us - asker->rpc_timeout_us};
+  if (is_retry(asker))
+    late_replies_note_retry(&w->late_replies, call.file, call.line);
   late_replies_note_time_out(&w->late_replies, &call);
 }
 
@@ -72,6 +88,7 @@ void requests_note_reply(struct member *m, const struct node *n, const struct ta
                          int64_t in_reply_to)
 {
   struct world *w = m->world;
+  lua_Debug frame;
   struct error place;
   if (asker == NULL) {
     late_replies_note_stray(&w->late_replies, slice_of(m->name), in_reply_to, n->now_us,
@@ -79,9 +96,11 @@ void requests_note_reply(struct member *m, const struct node *n, const struct ta
     return;
   }
   late_replies_note_in_time(&w->late_replies, asker->rpc_timeout_us);
+  if (is_retry(asker) && task_find_place(asker, &frame))
+    late_replies_note_retry(&w->late_replies, frame.short_src, frame.currentline);
   if (handles_request(asker) && ignored_cas_has_failed(&w->ignored_cas, asker, n->line) &&
-      task_find_place(asker, &place))
-    ignored_cas_note_failure(&w->ignored_cas, asker,
-                             (struct slice){asker->figure->name, asker->figure->length},
-                             place.text);
+      task_find_place(asker, &frame)) {
+    (void)error_set(&place, "%s:%d", frame.short_src, frame.currentline);
+    ignored_cas_note_failure(&w->ignored_cas, asker, request_of(asker), place.text);
+  }
 }

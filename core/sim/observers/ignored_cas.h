@@ -18,6 +18,7 @@ struct failed_cas {
   char type[IGNORED_CAS_TYPE_BYTES];
   uint64_t acknowledged; /* the requests that got an "_ok" after such a failure */
   uint64_t unwritten;    /* those of them in which no earlier cas had succeeded either */
+  uint64_t after_read;   /* those of the unwritten requests that had read from a store */
 };
 
 /* A zeroed struct is empty. Further lines, and types with longer names, are ignored. Out of memory
@@ -29,6 +30,7 @@ struct ignored_cas {
   /* private */
   struct map tasks;   /* for each task whose last cas is open or has failed, that state */
   struct map writers; /* the set of tasks in whose request a cas has succeeded */
+  struct map readers; /* the set of tasks whose request has read from a store */
 };
 
 void ignored_cas_free(struct ignored_cas *c);

@@ -24,16 +24,26 @@ static uint64_t key_of(struct slice node, int64_t msg_id)
   return hash_bytes(node.data, node.length, 0) + (uint64_t)msg_id;
 }
 
-/* Returns the entry of a place, and adds the place if it is new. Returns NULL if there is no room. */
-static struct late_line *line_at(struct late_replies *l, const char *place)
+static struct late_line *find_line(struct late_replies *l, const char *file, int line)
 {
   for (size_t i = 0; i < l->count; i++)
-    if (strcmp(l->lines[i].place.text, place) == 0)
+    if (l->lines[i].line == line && strcmp(l->lines[i].file.text, file) == 0)
       return &l->lines[i];
-  if (l->count == LATE_REPLIES_LINES)
-    return NULL;
-  (void)error_set(&l->lines[l->count].place, "%s", place);
-  return &l->lines[l->count++];
+  return NULL;
+}
+
+/* Returns the entry of a call's line, and adds it if it is new. Returns NULL if there is no room. */
+static struct late_line *line_of(struct late_replies *l, const struct timed_out_call *call)
+{
+  struct late_line *line = find_line(l, call->file, call->line);
+  if (line != NULL || l->count == LATE_REPLIES_LINES)
+    return line;
+  line = &l->lines[l->count++];
+  (void)error_set(&line->file, "%s", call->file);
+  line->line = call->line;
+  if (call->request.length > 0 && call->request.length < sizeof line->request)
+    memcpy(line->request, call->request.data, call->request.length);
+  return line;
 }
 
 void late_replies_note_time_out(struct late_replies *l, const struct timed_out_call *call)
@@ -43,10 +53,15 @@ void late_replies_note_time_out(struct late_replies *l, const struct timed_out_c
   if (l->expired == NULL)
     return;
   const uint64_t key = key_of(call->node, call->msg_id);
-  l->expired[key % EXPIRED_CALLS] = (struct expired_call){.key = key,
-                                                          .line = line_at(l, call->place),
-                                                          .timeout_us = call->timeout_us,
-                                                          .sent_us = call->sent_us};
+  l->expired[key % EXPIRED_CALLS] = (struct expired_call){
+    .key = key, .line = line_of(l, call), .timeout_us = call->timeout_us, .sent_us = call->sent_us};
+}
+
+void late_replies_note_retry(struct late_replies *l, const char *file, int line)
+{
+  struct late_line *found = find_line(l, file, line);
+  if (found != NULL)
+    found->has_retries = 1;
 }
 
 void late_replies_note_in_time(struct late_replies *l, int64_t timeout_us)

@@ -10,16 +10,19 @@
 
 #include <stdint.h>
 
-enum { LATE_REPLIES_LINES = 16 };
+enum { LATE_REPLIES_LINES = 16, LATE_REPLIES_TYPE_BYTES = 64 };
 
 /* The time from a call until its reply, by the world's clock. */
 struct late_call {
   int64_t sent_us, replied_us;
 };
 
-/* The late replies to the calls of one line. The other fields are set only if `count` is not 0. */
+/* The late replies to the calls of one line. The times are set only if `count` is not 0. */
 struct late_line {
-  struct error place; /* the script's file and line */
+  struct error file;
+  int line;
+  char request[LATE_REPLIES_TYPE_BYTES]; /* see timed_out_call; of the line's first time-out */
+  int has_retries;                       /* see late_replies_note_retry */
   uint64_t count;
   int64_t min_timeout_us, max_timeout_us;
   int64_t min_reply_us, max_reply_us; /* how long the replies took */
@@ -42,7 +45,9 @@ struct late_replies {
 struct timed_out_call {
   struct slice node;
   int64_t msg_id;
-  const char *place; /* the script's file and line */
+  const char *file; /* the script's file and line */
+  int line;
+  struct slice request; /* the type of the request whose handler has called; empty in other tasks */
   int64_t timeout_us;
   int64_t sent_us; /* by the node's clock */
 };
@@ -51,6 +56,10 @@ void late_replies_free(struct late_replies *l);
 
 /* Remembers a call, in case its reply still arrives. Out of memory only costs the evidence. */
 void late_replies_note_time_out(struct late_replies *l, const struct timed_out_call *call);
+
+/* Notes that a task has called a receiver again after a time-out. This counts only for a line at
+ * which some call has timed out. */
+void late_replies_note_retry(struct late_replies *l, const char *file, int line);
 
 /* Notes that a call with this time-out got its reply in time. */
 void late_replies_note_in_time(struct late_replies *l, int64_t timeout_us);

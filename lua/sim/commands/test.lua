@@ -15,6 +15,7 @@ local keys = require "sim.store.keys"
 local kinds = require "sim.base.kinds"
 local last_run = require "sim.store.last_run"
 local lists = require "sim.base.lists"
+local load_error = require "sim.show.load_error"
 local machine = require "hearsay.machine"
 local maelstrom_start = require "sim.options.maelstrom_start"
 local marks = require "sim.verdict.marks"
@@ -102,11 +103,11 @@ end
 
 -- Runs a test, and updates its progress once for each simulated second. In virtual time the
 -- progress appears after two real seconds; most runs have ended by then.
-local function run_with_progress(opts, is_profiled)
+local function run_with_progress(opts, line)
   local shown <close> = progress.new("s", opts.time_limit)
   local shown_from = opts.engine.is_virtual and os.time() + 2 or 0
   local steps = #opts.nodes > SLOW and 64 or 1 -- in a simulated second
-  return failure.need(runner.run(opts, function(world, _, get_run)
+  local run, message = runner.run(opts, function(world, _, get_run)
     local function step()
       if os.time() >= shown_from then
         local seconds, text = stage.of(get_run())
@@ -116,11 +117,12 @@ local function run_with_progress(opts, is_profiled)
       world:after(1 / steps, step)
     end
     world:journal() -- turns it on
-    if is_profiled then
+    if line.profile then
       world:profile()
     end
     step()
-  end))
+  end)
+  return run or failure.raise(load_error(message, opts, line.challenge, terminal.style(line)))
 end
 
 -- Advice if Maelstrom could not run a script with the same options.
@@ -148,7 +150,7 @@ end
 
 -- Runs, prints and stores one test. Returns it, why it could not be stored, and whether ^C came.
 local function run_once(opts, seed)
-  local run = run_with_progress(description.vary(opts.run, { seed = seed }), opts.profile)
+  local run = run_with_progress(description.vary(opts.run, { seed = seed }), opts)
   run.profile = opts.profile and run.world:profile() or nil
   local has_story = (run.opts.strict or run.opts.load) -- as the options of a shrunk run have
     and next_step.is_worth_a_look(run)

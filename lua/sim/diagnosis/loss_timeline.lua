@@ -49,7 +49,7 @@ end
 ---@param message sim.Carrier
 ---@return string
 local function describe_arrival(message)
-  return ('%s gets "%s" about it from %s'):format(message.dest,
+  return ('%s hears of it via "%s" from %s'):format(message.dest,
     format.cut(format.clean(message.kind), TYPE), message.src)
 end
 

@@ -1,5 +1,5 @@
---- Finds the nodes that answer none of their clients' requests of a type, because the handler
---- returns nothing there, while other nodes do answer. A typical case is a follower that forwards a
+--- Finds the nodes that leave their clients' requests of a type without an answer, because the
+--- handler returns nothing, while others get one. A typical case is a follower that forwards a
 --- request and drops the leader's reply. sim.diagnosis.unanswered has the types that no node
 --- answers. That is never a finding, so it changes no mark.
 
@@ -11,20 +11,22 @@ local sorted = require "hearsay.sorted"
 local undisturbed = require "sim.diagnosis.undisturbed"
 local workloads = require "sim.workloads"
 
----@class (exact) sim.MuteNodes the nodes at which one handler has left all clients without a reply
+---@class (exact) sim.MuteNodes the nodes at which one handler has left clients without a reply
 ---@field place string the file and line of the handler, such as "mine.lua:8"
 ---@field types string[] the types of the requests
 ---@field nodes string[]
+---@field count integer? the number of such requests, if these nodes have answered other requests
 
 ---@class (exact) sim.MuteTally the operations of one type at one node
 ---@field count integer
----@field has_reply boolean? true if any of them got an answer, even a faulty answer
----@field is_undisturbed boolean? true if any of them timed out while no fault was in effect
+---@field unanswered integer those that got no answer, not even a faulty answer
+---@field undisturbed integer those that timed out while no fault was in effect
 
 local mute_nodes = {}
 
 mute_nodes.schema = schema.list(schema.object({ place = schema.text,
-  types = schema.list(schema.text), nodes = schema.list(schema.text) }))
+  types = schema.list(schema.text), nodes = schema.list(schema.text) },
+  { count = schema.integer }))
 
 ---@param op sim.Operation
 ---@return boolean
@@ -40,40 +42,77 @@ local function tally(run)
   for _, op in ipairs(lists.find(history, got_nothing) and history or {}) do
     local name = workloads.message(run.workload, op.f)
     by_type[name] = by_type[name] or {}
-    local counts = by_type[name][op.node] or { count = 0 }
+    local counts = by_type[name][op.node] or { count = 0, unanswered = 0, undisturbed = 0 }
     by_type[name][op.node] = counts
     counts.count = counts.count + 1
-    if not got_nothing(op) then
-      counts.has_reply = true
-    elseif undisturbed(run, op.invoke_us, op.complete_us) then
-      counts.is_undisturbed = true
+    if got_nothing(op) then
+      counts.unanswered = counts.unanswered + 1
+      counts.undisturbed = counts.undisturbed
+        + (undisturbed(run, op.invoke_us, op.complete_us) and 1 or 0)
     end
   end
   return by_type
 end
 
---- Types that share a handler's line and their nodes share an entry.
+-- Returns the entry for the requests of one type, or nil. It has the nodes that answered none. If
+-- there are no such nodes, it has those at which the requests without an answer are exactly as many
+-- as the handler's empty returns, and no fault can explain any of them.
+---@param run sim.Driver
+---@param name string
+---@param by_node table<string, sim.MuteTally>
+---@return sim.MuteNodes?
+local function entry_of(run, name, by_node)
+  local mute, partly_mute, count = {}, {}, 0
+  for _, id in ipairs(run.opts.nodes) do
+    local counts, empty = by_node[id], run.world:empty_returns(id, name)
+    if counts and counts.undisturbed > 0 then
+      if counts.unanswered == counts.count and empty >= counts.count then
+        table.insert(mute, id)
+      elseif counts.undisturbed == counts.unanswered and empty == counts.unanswered then
+        table.insert(partly_mute, id)
+        count = count + empty
+      end
+    end
+  end
+  local nodes = mute[1] and mute or partly_mute
+  local place = nodes[1] and select(2, run.world:empty_returns(nodes[1], name)) or ""
+  return place ~= "" and { place = format.clean(place), types = { name }, nodes = nodes,
+    count = not mute[1] and count or nil } or nil
+end
+
+-- Returns whether the nodes of `a` are as mute for the types of `b`, or got no such requests.
+---@param a sim.MuteNodes
+---@param b sim.MuteNodes
+---@param by_type table<string, table<string, sim.MuteTally>>
+---@return boolean
+local function extends_to(a, b, by_type)
+  return not lists.find(a.nodes, function(id)
+    return not lists.contains(b.nodes, id)
+      and lists.find(b.types, function(name) return by_type[name][id] end)
+  end)
+end
+
+--- Types that share a handler's line share an entry, if one sentence is true of them all.
 ---@param run sim.Driver a run whose world has not been closed yet, and that has its `unanswered`
 ---@return sim.MuteNodes[]? # nil if there is no such node
 function mute_nodes.read(run)
-  local found, by_key, by_type = {}, {}, tally(run)
+  local found, by_type = {}, tally(run)
   for _, of in ipairs(run.unanswered or {}) do
     by_type[of.type] = nil
   end
   for _, name in ipairs(sorted.keys(by_type)) do
-    local nodes = lists.filter(run.opts.nodes, function(id)
-      local counts = by_type[name][id]
-      return counts ~= nil and counts.is_undisturbed == true and not counts.has_reply
-        and run.world:empty_returns(id, name) >= counts.count
+    local new = entry_of(run, name, by_type[name])
+    local same = new and not new.count and lists.find(found, function(old)
+      return old.place == new.place and not old.count and extends_to(old, new, by_type)
+        and extends_to(new, old, by_type)
     end)
-    local place = nodes[1] and select(2, run.world:empty_returns(nodes[1], name)) or ""
-    if place ~= "" then
-      local key = place .. " " .. table.concat(nodes, " ")
-      if not by_key[key] then
-        by_key[key] = { place = format.clean(place), types = {}, nodes = nodes }
-        table.insert(found, by_key[key])
-      end
-      table.insert(by_key[key].types, name)
+    if new and same then
+      table.insert(same.types, name)
+      same.nodes = lists.filter(run.opts.nodes, function(id)
+        return lists.contains(same.nodes, id) or lists.contains(new.nodes, id)
+      end)
+    else
+      lists.append(found, { new })
     end
   end
   return found[1] and found or nil
@@ -82,10 +121,11 @@ end
 ---@param of sim.MuteNodes
 ---@return string
 function mute_nodes.describe(of)
-  return ("%s answered none of the %s requests of %s clients. The handler at %s returned nothing "
-    .. "there each time."):format(format.nodes(of.nodes),
-    format.join(lists.map(of.types, format.short), " and "), of.nodes[2] and "their" or "its",
-    of.place)
+  return ("%s %s of the %s requests of %s clients. The handler at %s returned nothing for %s.")
+    :format(format.nodes(of.nodes),
+      of.count and "did not answer " .. format.whole(of.count) or "answered none",
+      format.join(lists.map(of.types, format.short), " and "), of.nodes[2] and "their" or "its",
+      of.place, of.count == 1 and "it" or "them")
 end
 
 return mute_nodes

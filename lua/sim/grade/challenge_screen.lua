@@ -7,6 +7,7 @@ local format = require "sim.base.format"
 local grade = require "sim.grade"
 local interrupts = require "sim.base.interrupts"
 local lists = require "sim.base.lists"
+local load_error = require "sim.show.load_error"
 local marks = require "sim.verdict.marks"
 local show = require "sim.grade.show"
 local terminal = require "cli.terminal"
@@ -133,7 +134,10 @@ function screen.new(states, opts, has_program, shows_problems)
   end
 
   function self.ran(state, attempt)
-    failure.need(shows_problems or not state.problem, state.problem, state.status)
+    if state.problem and not shows_problems then
+      failure.raise(load_error(state.problem, state.opts, state.entry.task.name, style),
+        state.status)
+    end
     local is_next = state == states[printed + 1] and state.is_final and not state.problem
     if not (opts.json or is_next or grade.is_wrong_guess(state)) then
       local is_later = attempt and attempt.seed ~= opts.seed

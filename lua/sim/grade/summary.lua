@@ -76,9 +76,6 @@ return function(all, style)
   if all.missing and all.missing[1] then
     page:paragraph(("Found no program for %s."):format(table.concat(all.missing, ", ")))
   end
-  if urgent and urgent.verdict.kind == "over the limits" and urgent.shown.account.valid == true then
-    item_lines.step(page, next_step.variants())
-  end
   local step = urgent and step_of(urgent)
   if step then
     item_lines.step(page, step)

@@ -32,6 +32,8 @@ local value = require "sim.base.value"
 ---@field is_cause boolean? true if the checker misses the data that the key has lost, or if
 ---   `shared` is set
 ---@field shared sim.SharedResult? set if both nodes gave their clients the same offset or id
+---@field is_in_background boolean? true if the checker objects, and a node made one of the two
+---   writes while it handled no operation
 ---@field is_tied boolean? true if one of the nodes wrote while it was handling an operation that
 ---   the failure concerns
 
@@ -74,7 +76,7 @@ local EXAMINED = 32 -- the number of keys whose examples are compared with the h
 overwrites.schema = schema.object({ count = schema.integer, service = schema.text,
   key = schema.text, steps = schema.list(schema.object({ node = schema.text,
     time_us = schema.integer, verb = schema.text, value = schema.text })) },
-  { is_cause = schema.boolean, is_tied = schema.boolean,
+  { is_cause = schema.boolean, is_tied = schema.boolean, is_in_background = schema.boolean,
     shared = schema.object({ time_us = schema.integer, result = schema.text }) })
 
 -- Returns the position of the last comma in the beginning that all texts share, or nil.
@@ -234,7 +236,7 @@ local function handled_during(key, write, run)
 end
 
 -- Returns the offset or id that both nodes of a key's example gave out after they had read the same
--- value, or nil.
+-- value, or nil. A result that a client had before those reads cannot come from this race.
 ---@param key sim.WatchedKey
 ---@param run sim.Run
 ---@return sim.SharedResult?
@@ -250,7 +252,10 @@ local function shared_result(key, run)
   local others = handled_during(key, steps[4], run)
   for _, op in ipairs(lists.filter(handled_during(key, steps[3], run), given_out)) do
     local other = lists.find(others, function(one) return given_out(one) == given_out(op) end)
-    if other then
+    if other and not lists.find(frozen.original(run.history), function(earlier)
+      return given_out(earlier) == given_out(op)
+        and earlier.complete_us < steps[1].time_us - run.start_us
+    end) then
       return { time_us = math.max(op.complete_us, other.complete_us),
         result = format.short(op.result) }
     end
@@ -273,7 +278,8 @@ local function concern_of(run, named, is_missing)
 end
 
 --- Chooses the example for a run. It prefers a key that has caused the failure, and then a key that
---- a node overwrote while it was handling an operation which the failure concerns.
+--- a node overwrote while it was handling an operation which the failure concerns, and then
+--- a key that it overwrote in the background.
 ---@param record sim.OverwriteRecord?
 ---@param run sim.Run a judged run
 ---@param named_by fun(run: sim.Run): sim.Operation[] returns the operations that its checker names
@@ -295,10 +301,15 @@ function overwrites.blame(record, run, named_by)
     return lists.find(handled_during(key, key.steps[3], run), is_concerned)
       or lists.find(handled_during(key, key.steps[4], run), is_concerned)
   end)
-  local key = tied or record.keys[1]
+  local in_background = not tied and lists.find(examined, function(key)
+    return not (handled_during(key, key.steps[3], run)[1]
+      and handled_during(key, key.steps[4], run)[1])
+  end)
+  local key = tied or in_background or record.keys[1]
   return { count = record.count, service = key.service, steps = key.steps,
     key = format.cut(format.clean(key.name), WIDTH), is_cause = cause and true or nil,
-    shared = cause and shared_result(cause, run), is_tied = tied and true or nil }
+    shared = cause and shared_result(cause, run), is_tied = tied and true or nil,
+    is_in_background = in_background and true or nil }
 end
 
 return overwrites

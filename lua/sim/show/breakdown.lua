@@ -78,8 +78,8 @@ local TIME_PARTS = {
 -- `limit` is the key of the figure whose limit such a value has to meet.
 local EXAMPLES = { { key = "typical", label = "a typical value", limit = "median" },
   { key = "slowest", label = "the slowest value", limit = "most" } }
-local STABLE_NOTE = "Stable latency can be below these times, since Maelstrom notices a delay only "
-  .. "if a read lacks the value."
+local STABLE_NOTE = "Maelstrom measures stable latency only through its reads, so that figure can "
+  .. "be lower than these times."
 
 -- Rounds the total and its parts so that the printed parts add up to the printed total. The largest
 -- part absorbs the rounding error.
@@ -272,8 +272,9 @@ local function sum_of(types, key)
   return sum
 end
 
--- Says how soon values were resent, if that was before a reply could arrive. A later resend proves
--- nothing: the sender may have timed out early, and then paused.
+-- Says how soon values were resent, if that was no later than a reply could arrive, to the
+-- millisecond. A later resend proves nothing: the sender may have timed out early, and then
+-- paused.
 ---@param types table[] the entries of `message-types` that are shown with percentages
 ---@param round_trip_ms number?
 ---@return string?
@@ -284,7 +285,7 @@ local function resend_note(types, round_trip_ms)
       soonest = math.min(soonest, row["resent-after-ms"] or math.huge)
     end
   end
-  return round_trip_ms and soonest < round_trip_ms
+  return round_trip_ms and soonest < round_trip_ms + 1
     and ("The quickest resend came after %s ms, and the mean round trip is %s ms."):format(
       format.milliseconds(soonest), format.milliseconds(round_trip_ms)) or nil
 end

@@ -178,12 +178,6 @@ function next_step.show_output(words)
   return step_with("To see what the nodes printed", words, "test --log-stderr")
 end
 
---- Returns the command that shows our variants of a solution, which cost less or are faster.
----@return sim.NextStep
-function next_step.variants()
-  return step_of("For ways to cut messages and latency", { program.sim, "help", "variants" })
-end
-
 --- Returns the user's own search again, with more time.
 ---@param line sim.CommandLine the command line of `explore`
 ---@return sim.NextStep

@@ -36,6 +36,7 @@ Page.__index = Page
 ---@field lines string[]
 ---@field rank integer the priority; parts with a lower rank get their rows first
 ---@field name string the words by which a hint mentions the part if it does not fit
+---@field needs_its_end boolean? true if its last lines make its point, so it is never cut
 ---@field may_be_cut boolean? true if the first lines may be shown when the whole part does not fit
 
 local pages = {

@@ -170,6 +170,7 @@ local function parts_below(page, account, view)
     local name = item.timeline and "how a value was lost"
       or item.topic == "condition" and ROLES.note.name or role.name
     local part = { rank = role.rank, name = name,
+      needs_its_end = item.role == "symptom" and lead and lead.role == "cause" or nil,
       lines = page:lines_of(function(lines) item_lines.add(lines, item, form) end) }
     if part.lines[1] and not lists.contains(others, item.symptom) then
       part.rank = item == lead and role.rank == RANKS.evidence and RANKS.cause or role.rank
@@ -220,7 +221,8 @@ local function hint_lines(page, view, names)
         { color = "dim" })
     end
     if names.omitted[1] then
-      local template = "Add " .. (view.verbose_option or '"| cat"') .. " to see %s."
+      local template = "Add " .. (view.verbose_option or '"| cat" to the command')
+        .. " to see %s."
       part:paragraph(sentence_about(template, names.omitted, page.room), { color = "dim" })
     end
   end)
@@ -242,8 +244,8 @@ end
 local function fit(page, view, parts, room, omitted)
   local optional = first_optional_rank(page, view)
   for _, part in ipairs(parts) do
-    part.may_be_cut = part.rank >= optional and (part.rank == RANKS.cause
-      or part.rank == RANKS.evidence)
+    part.may_be_cut = part.rank >= optional and not part.needs_its_end
+      and (part.rank == RANKS.cause or part.rank == RANKS.evidence)
   end
   local fitted ---@type sim.Fitted
   for hint_rows = 0, 2 do

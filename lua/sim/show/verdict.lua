@@ -97,8 +97,8 @@ function verdicts.limits(verdict)
   end)
 end
 
---- Returns the record's hints on how to accept the behaviour if it is intended, such as "If the
---- nodes may take longer to recover, raise --recovery."
+--- Returns the record's hints on how to accept the behaviour if it is intended, such as "To give
+--- the nodes longer to recover, raise --recovery."
 ---@param verdict sim.Verdict
 ---@return string[]
 function verdicts.remedies(verdict)

@@ -422,7 +422,9 @@ local EXCUSES = {
     cause = "the final polls ran out of time while they still showed new messages",
     advice = "Return more messages in a poll, or answer sooner" },
   ["refused commit"] = {
-    cause = "a commit failed, and the workload's client then drops the messages of its poll" },
+    cause = "a commit failed, and Maelstrom's client then throws away the messages that it has "
+      .. "just polled",
+    advice = "Answer commit_offsets without an error" },
 }
 
 kafka.words = {

@@ -87,7 +87,7 @@ function words.explain(result, page)
   end
   local may_be_slow = kinds[1] and not (result.counts.self or result.counts["unknown-id"])
   if may_be_slow and page.run and not page.run.opts.recovery then
-    page:row("Only slow?", "--recovery 60 gives the views another minute to agree.")
+    page:row("To wait longer", "--recovery 60 gives the views another minute to agree.")
   end
 end
 

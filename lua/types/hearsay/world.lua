@@ -659,12 +659,12 @@ function a_world:unanswered() end
 function a_world:empty_returns(id, type) end
 
 ---Returns the lines of scripts whose calls got replies after their time-outs.
----@return table[] # for each, its `place`, the ranges `min_timeout_us` to `max_timeout_us` and `min_reply_us` to `max_reply_us`, and the `first` and `last` call, with `sent_us` and `replied_us`; see core/sim/observers/late_replies.h
+---@return table[] # for each, its `place`, `request` and `has_retries`, the ranges `min_timeout_us` to `max_timeout_us` and `min_reply_us` to `max_reply_us`, and the `first` and `last` call, with `sent_us` and `replied_us`; see core/sim/observers/late_replies.h
 ---@return integer # the shortest time-out that any reply has met, in microseconds; or 0
 function a_world:late_replies() end
 
 ---Returns the lines of scripts whose failed cas was the last before a handler's acknowledgement.
----@return table[] # for each, its `place`, and the `type` and `count` of those requests. `unwritten` counts those in which no earlier cas had succeeded either
+---@return table[] # for each, its `place`, and the `type` and `count` of those requests. `unwritten` counts those in which no earlier cas had succeeded either, and `after_read` those of them that had read from a store
 function a_world:ignored_cas() end
 
 return world

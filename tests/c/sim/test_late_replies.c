@@ -2,12 +2,14 @@
 
 #include "sim/observers/late_replies.h"
 
-#include <stdio.h>
-
-static void time_out(struct late_replies *l, int64_t msg_id, const char *place, int64_t timeout_us)
+static void time_out(struct late_replies *l, int64_t msg_id, int line, int64_t timeout_us)
 {
-  const struct timed_out_call call = {
-    .node = SLICE("n1"), .msg_id = msg_id, .place = place, .timeout_us = timeout_us, .sent_us = 10};
+  const struct timed_out_call call = {.node = SLICE("n1"),
+                                      .msg_id = msg_id,
+                                      .file = "a.lua",
+                                      .line = line,
+                                      .timeout_us = timeout_us,
+                                      .sent_us = 10};
   late_replies_note_time_out(l, &call);
 }
 
@@ -15,7 +17,7 @@ TEST(only_the_first_reply_to_a_call_that_has_timed_out_counts)
 {
   struct late_replies l = {0};
   late_replies_note_stray(&l, SLICE("n1"), 1, 210, 1210);
-  time_out(&l, 1, "a.lua:1", 100);
+  time_out(&l, 1, 1, 100);
   late_replies_note_stray(&l, SLICE("n2"), 1, 210, 1210);
   late_replies_note_stray(&l, SLICE("n1"), 2, 210, 1210);
   assert_int_equal(l.lines[0].count, 0);
@@ -30,8 +32,8 @@ TEST(only_the_first_reply_to_a_call_that_has_timed_out_counts)
 TEST(a_line_keeps_the_range_of_its_times)
 {
   struct late_replies l = {0};
-  time_out(&l, 1, "a.lua:1", 100);
-  time_out(&l, 2, "a.lua:1", 50);
+  time_out(&l, 1, 1, 100);
+  time_out(&l, 2, 1, 50);
   late_replies_note_stray(&l, SLICE("n1"), 1, 210, 210);
   late_replies_note_stray(&l, SLICE("n1"), 2, 410, 410);
   late_replies_note_in_time(&l, 300);
@@ -45,13 +47,24 @@ TEST(a_line_keeps_the_range_of_its_times)
   late_replies_free(&l);
 }
 
+TEST(a_retry_counts_only_at_a_line_that_has_timed_out)
+{
+  struct late_replies l = {0};
+  time_out(&l, 1, 1, 100);
+  late_replies_note_retry(&l, "a.lua", 2);
+  late_replies_note_retry(&l, "b.lua", 1);
+  assert_false(l.lines[0].has_retries);
+  late_replies_note_retry(&l, "a.lua", 1);
+  assert_true(l.lines[0].has_retries);
+  assert_int_equal(l.count, 1);
+  late_replies_free(&l);
+}
+
 TEST(further_lines_are_ignored)
 {
   struct late_replies l = {0};
   for (int i = 0; i <= LATE_REPLIES_LINES; i++) {
-    char place[32];
-    (void)snprintf(place, sizeof place, "a.lua:%d", i);
-    time_out(&l, i, place, 100);
+    time_out(&l, i, i, 100);
     late_replies_note_stray(&l, SLICE("n1"), i, 210, 210);
   }
   assert_int_equal(l.count, LATE_REPLIES_LINES);

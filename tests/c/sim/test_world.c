@@ -381,7 +381,7 @@ TEST(observers_hear_of_late_replies_and_of_empty_returns)
   assert_int_equal(line->count, 1);
   assert_int_equal(line->max_timeout_us, SECOND);
   assert_in_range(line->max_reply_us, 2 * SECOND, 3 * SECOND);
-  assert_string_equal(strrchr(line->place.text, ':'), ":2");
+  assert_int_equal(line->line, 2);
   const struct request_type *go = unanswered_find(&b.world->unanswered, SLICE("go"));
   assert_int_equal(unanswered_empty_returns(go, SLICE("n1")), 1);
   assert_int_equal(unanswered_empty_returns(go, SLICE("n2")), 0);

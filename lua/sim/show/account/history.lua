@@ -138,9 +138,10 @@ local function note_unchecked(page, run)
   if op and not (finding.fatal(run.findings) or run.interrupted or silence.of(run, op.node)) then
     local lead = failed[2] and format.count(#failed, "node")
       .. ", because their last requests failed. For example," or "1 node, because"
-    page:row("Not checked", ("the final state of %s the last %s at %s got %s."):format(
+    page:row("Not checked", ("the final state of %s the last %s at %s %s."):format(
       lead, op.f, op.node,
-      op.error and op.error.name or "no reply"), "warning", witness.case(op))
+      op.error and "ended with the error " .. op.error.name or "got no reply"),
+      "warning", witness.case(op))
   end
 end
 

@@ -43,6 +43,7 @@ local KINDS = {
   { misreads.NAMES, "misread" },
   { misreads.FIELDS, "misread" },
   { "problem", "problem" },
+  { "time-outs", "time-outs" },
   { "no reply", "no reply" },
   { "cause", "cause" },
   { "unfinished", "unfinished" },

@@ -3,6 +3,7 @@
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
+local remedies = require "sim.show.account.remedies"
 local rows_of = require "sim.diagnosis.rows"
 
 local lost_update = {}
@@ -17,9 +18,19 @@ local function is_too_high(run)
   end)
 end
 
+--- Returns whether a task in the background may have lost the data that a run lacks, such as a
+--- timer that flushes a batch. No operation ties such a write to a failure, so it counts unless a
+--- node has lost its memory, which explains the loss as well.
+---@param run sim.Run
+---@return boolean
+function lost_update.may_be_flush(run)
+  return run.overwrites ~= nil and run.overwrites.is_in_background == true
+    and not remedies.has_erased_memory(run)
+end
+
 --- Returns the item about the lost updates of a run whose history is wrong. There is none if a
 --- stale read is known to explain the failure. It is only a note if the run does not show that
---- the overwrites caused the failure, and only the report has it if nothing ties them to it.
+--- the overwrites caused the failure, and a terminal leaves it out if nothing ties them to it.
 ---@param run sim.Run
 ---@return sim.AccountItem?
 function lost_update.item(run)
@@ -44,8 +55,8 @@ function lost_update.item(run)
         or "%s and %s both return the id %s"):format(found.steps[3].node, found.steps[4].node,
         found.shared.result) }))
   end
-  for _, row in ipairs((found.is_cause or found.is_tied) and {} or rows) do
-    row.depth = "all"
+  for _, row in ipairs((found.is_tied or lost_update.may_be_flush(run)) and {} or rows) do
+    row.depth = "full"
   end
   if found.is_cause then
     table.insert(rows, { label = "To fix it", severity = "remark", about = "nodes",

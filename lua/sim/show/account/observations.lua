@@ -8,6 +8,7 @@ local format = require "sim.base.format"
 local incidents = require "sim.record.incidents"
 local items_of = require "sim.show.account.items"
 local lists = require "sim.base.lists"
+local lost_update = require "sim.show.account.lost_update"
 local pending = require "sim.diagnosis.pending"
 local replies = require "sim.diagnosis.replies"
 local timing = require "sim.record.timing"
@@ -109,7 +110,8 @@ end
 
 -- Lists the timers and tasks that were still waiting when the run ended. They are shown only if the
 -- run lost values or left requests unanswered, since they may explain that. Any other run gets
--- only the handlers of clients' requests. A terminal shows those that could still deliver.
+-- only the handlers of clients' requests. A terminal shows those that could still deliver,
+-- or that may have overwritten the values.
 ---@type sim.Observation
 local function waiting_tasks(judged)
   local run, rows = judged.run, {}
@@ -119,9 +121,11 @@ local function waiting_tasks(judged)
   for i, of in ipairs({ table.unpack(run.pending, 1, PENDING) }) do
     local rest = i == PENDING and run.pending[i + 1]
       and (", and more at %s"):format(format.count(#run.pending - i, "line")) or ""
+    local may_matter = could_deliver(of, run.wait)
+      or not of.is_library and lost_update.may_be_flush(run)
     rows[i] = row(i == 1 and "Timers and tasks still waiting at the end" or "", "remark",
       pending.describe(of) .. rest, { about = "scripts", kind = "pending",
-        depth = not could_deliver(of, run.wait) and "full" or nil })
+        depth = not may_matter and "full" or nil })
   end
   return { rows[1] and { topic = "pending", rows = rows } }
 end

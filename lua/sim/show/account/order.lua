@@ -20,6 +20,7 @@ local lists = require "sim.base.lists"
 ---| "repeated error" # a failed operation or a problem that only quotes the script's error
 ---| "refused message" # a message without a handler, or without a field that its handler declares
 ---| "misread" # a script read a name or a field that does not exist
+---| "time-outs" # calls gave up before their replies came, and the failure follows from that
 ---| "no reply" # a handler returned nothing for every request, and someone waited
 ---| "silence"
 ---| "cause"
@@ -67,6 +68,7 @@ local lists = require "sim.base.lists"
 ---@field after_pass "warning"|"hint"|nil how `challenge` treats a warning of this topic in a run
 ---   that passes. A "warning" gives the challenge the mark "!", and a "hint" is only printed
 ---@field follows_story boolean? true if a story does not tell this topic, so it is shown after one
+---@field is_vague boolean? true for a symptom that only says that an operation has failed
 ---@field is_incidental boolean? true if it never helps to explain a failure. A terminal then leaves
 ---   it to the report, and `challenge` and `watch` always do
 
@@ -85,12 +87,14 @@ local TOPICS = {
   { topic = "other script error", role = "cause", after_pass = "warning" },
   { topic = "refused message", role = "cause", after_pass = "warning" },
   { topic = "misread", role = "cause", after_pass = "hint" },
+  { topic = "time-outs", role = "cause", after_pass = "warning", follows_story = true,
+    explains = { "remedy", "waited" } },
   { topic = "no reply", role = "cause", after_pass = "hint" },
   { topic = "reason", role = "cause", follows_story = true },
   { topic = "cause", role = "cause", after_pass = "warning", follows_story = true },
   { topic = "silence", role = "cause" },
-  { topic = "repeated error", role = "symptom" },
-  { topic = "no success", role = "symptom" },
+  { topic = "repeated error", role = "symptom", is_vague = true },
+  { topic = "no success", role = "symptom", is_vague = true },
   { topic = "lost update", role = "cause", follows_story = true },
   { topic = "dropped value", role = "symptom", explains = { "missed limit", "difference" } },
   { topic = "late value", role = "symptom", explains = { "difference" } },
@@ -167,15 +171,21 @@ function order.arrange(items)
   return arranged
 end
 
---- Chooses the one symptom that a terminal shows: the symptom from which the others follow, or else
---- the first. Returns the other symptoms.
+--- Chooses the one symptom that a terminal shows below a cause: the symptom from which the others
+--- follow, or else the first that is not vague. Returns the other symptoms. There are none if no
+--- cause is known, since any symptom may then be the clue.
 ---@param items sim.AccountItem[] arranged items
 ---@return string[] # the `symptom` of their items
 function order.other_symptoms(items)
+  if not lists.find(items, function(item) return item.role == "cause" end) then
+    return {}
+  end
   local symptoms = lists.filter(items, function(item)
     return item.symptom and not item.explained_by
   end)
-  local shown = lists.find(symptoms, function(item) return item.is_direct end) or symptoms[1]
+  local shown = lists.find(symptoms, function(item) return item.is_direct end)
+    or lists.find(symptoms, function(item) return not order.entry(item.topic).is_vague end)
+    or symptoms[1]
   return lists.distinct(lists.map(symptoms, function(item)
     return item.symptom ~= shown.symptom and item.symptom or nil
   end))

@@ -29,7 +29,7 @@ function remedies.of_recovery(found)
   elseif (found.evidence.incident or {}).name == "decay" then
     return {}
   end
-  return { "If the nodes may take longer to recover, raise --recovery." }
+  return { "To give the nodes longer to recover, raise --recovery." }
 end
 
 ---@param run sim.Run
@@ -57,9 +57,10 @@ function remedies.of_failures(_, run)
   return texts
 end
 
+--- Returns whether a fault has erased the memory of a node.
 ---@param run sim.Run
 ---@return boolean
-local function has_erased_memory(run)
+function remedies.has_erased_memory(run)
   return lists.find(timeline.effective(run), function(window)
     return faults.traits(window.fault).erases_memory
   end) ~= nil
@@ -84,7 +85,7 @@ local function of_losses(run)
     return {}
   end
   local texts = has_vanished(run) and {} or { "If values may appear even later, raise --recovery." }
-  if (run.opts.roles or {})[2] and has_erased_memory(run) then
+  if (run.opts.roles or {})[2] and remedies.has_erased_memory(run) then
     table.insert(texts, "If a role may forget its data, as a cache does, set spared = true.")
   end
   return texts

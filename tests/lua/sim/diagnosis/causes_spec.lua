@@ -98,7 +98,8 @@ describe("a value is lost because", function()
 
   it("its senders gave up", function()
     assert.equal('never reached n1. At 3.000 s, a partition separates n2 from n1. At 5.000 s, n2 '
-      .. 'gets "news" about it from n0. At 5.000 s, n0 also sends it to n1; the partition drops '
+      .. 'hears of it via "news" from n0. '
+      .. 'At 5.000 s, n0 also sends it to n1; the partition drops '
       .. "it. At 6.000 s, n2 sends it to n1. At 7.000 s, n2 sends it for the 2nd and last time; "
       .. "the partition drops both" .. HEALS,
       cause(fault("partition", { cut = { n1 = { "n0", "n2" } } }, "partition"),
@@ -130,7 +131,7 @@ describe("a value is lost because", function()
 
   it("the node that got it lost it", function()
     local got = delivered(5000000, 2, "n0", "n1", VALUE)
-    local gets = UNKNOWN .. '. At 5.000 s, n1 gets "news" about it from n0'
+    local gets = UNKNOWN .. '. At 5.000 s, n1 hears of it via "news" from n0'
     assert.equal(gets .. ', in {"type":"news","values":[7]}', cause({}, got))
     assert.equal(gets .. ". At 6.000 s, n1 is killed, and loses its memory",
       cause({ { fault = "kill", from_us = 6000000, to_us = 7000000, silenced = { "n1" } } }, got))
@@ -158,7 +159,7 @@ describe("a full link", function()
   it("is the cause if the message had not left by the time of the read", function()
     assert.matches("only once; it queues for 16.000 s on a full link$",
       cause(fault("partition", { cut = { n1 = { "n0" } } }), queued(16000000)))
-    assert.matches("^reached n1 too late. At 21.000 s, n1 gets .* from n0, after it queued for "
+    assert.matches("^reached n1 too late. At 21.000 s, n1 hears .* from n0, after it queued for "
       .. "16.000 s on a full link$",
       cause({}, queued(16000000) .. event(21000000, "recv", 2, "n0", "n1", '{"values":[7]}')))
   end)

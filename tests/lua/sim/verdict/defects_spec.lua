@@ -87,7 +87,7 @@ describe("a counter", function()
       :gsub("local sum = 0", "local sum, started = 0, node.now()"), OPTIONS)
     assert.same({}, kinds)
     assert.matches("but no final read succeeded.*\nNot checked: the final state of 1 node, "
-      .. "because the last read at n0 got", text)
+      .. "because the last read at n0 ended with the error", text)
   end)
 end)
 
