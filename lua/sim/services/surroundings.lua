@@ -33,12 +33,21 @@ end
 
 replace(os, "clock", function(seen) return seen.time_us / 1e6 end)
 
+local real_date = os.date
+
+-- A service's time zone is UTC, so that a seed gives the same run on every machine.
 replace(os, "time", function(seen, time, fields)
-  return fields == nil and seen.wall_us // 1000000 or time(fields)
+  if fields == nil then
+    return seen.wall_us // 1000000
+  end
+  local as_local = time(fields)
+  local in_utc = real_date("!*t", as_local)
+  in_utc.isdst = real_date("*t", as_local).isdst
+  return as_local + (as_local - time(in_utc))
 end)
 
 replace(os, "date", function(seen, date, form, at)
-  return date(form, at or seen.wall_us // 1000000)
+  return date((tostring(form or "%c"):gsub("^!?", "!")), at or seen.wall_us // 1000000)
 end)
 
 -- Draws an integer from `low` to `high`, even if their difference overflows.

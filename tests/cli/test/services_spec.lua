@@ -32,6 +32,23 @@ describe("a workload's service", function()
     assert.same({ true, 2 }, { found["valid?"], found.net.servers["msgs-per-op"] })
   end)
 
+  it("has the same dates in every time zone", function()
+    local workload = changed([[
+      w.services = { require("sim.workloads").service("mailer", {}, function(_, state)
+        local noon = os.time({ year = 2026, month = 7, day = 1 })
+        state.seen = ("%s %d"):format(os.date("%F %R", noon), noon)
+        return { type = "send_mail_ok" }
+      end) }
+      function w.check(_, opts)
+        return { ["valid?"] = false, errors = { opts.services.mailer.state.seen } }
+      end]])
+    for _, zone in ipairs({ "UTC", "EST5EDT" }) do
+      local ran = sh:run(("env TZ=%s %s/sim test signup.lua --time-limit 1%s"):format(zone, sh.root,
+        workload), { cwd = sh.folder })
+      assert.matches("2026-07-01 12:00 1782907200", ran.out, 1, true)
+    end
+  end)
+
   it("can be named in a fault", function()
     assert.is_true(results("signup.lua" .. LOST_REPLY)["valid?"])
     assert.same({ "user1 got 2 mails" },
