@@ -179,7 +179,8 @@ end
 ---@return string
 local function excerpt(passage, query)
   local best, most = "", -1
-  for start in passage:gmatch("()%S+") do
+  for position in passage:gmatch("()%S+") do
+    local start = position --[[@as integer]]
     local rest = (start > 1 and "... " or "") .. passage:sub(start)
     local line = layout.cut(rest, WIDTH - #INDENT)
     local visible = stems.of(line)
