@@ -30,17 +30,17 @@ function call.refuse(declaration, mistake)
   refuse_at(declaration, info and info.short_src .. ":" .. info.linedefined or nil, mistake)
 end
 
--- Returns the innermost line of the running coroutine that is not in one of Hearsay's modules.
+-- Returns the innermost line of the running coroutine that is in the file of a service's function.
+-- A loop may be interrupted inside any function that it calls, also in a library.
+---@param declaration sim.ServiceDeclaration
 ---@return string?
-local function users_line()
+local function users_line(declaration)
+  local own = type(declaration.handler) == "function" and debug.getinfo(declaration.handler, "S")
   for level = 1, math.maxinteger do
     local frame = debug.getinfo(level, "Sl")
-    if not frame then
+    if not (frame and own) then
       break
-    end
-    local is_ours = (frame.source:find("lua/sim/") or frame.source:find("lua/hearsay/"))
-      and not frame.source:find("_spec%.lua$")
-    if frame.currentline > 0 and not is_ours then
+    elseif frame.source == own.source then
       return frame.short_src .. ":" .. frame.currentline
     end
   end
@@ -69,7 +69,7 @@ local function run_counted(declaration, msg, state)
     if event ~= "count" then
       return outer_hook(event, line)
     end
-    is_stuck, place = true, place or users_line()
+    is_stuck, place = true, place or users_line(declaration)
     debug.sethook(hook, "", 1) -- so that a pcall in the loop does not keep it going
     error("endless loop")
   end
