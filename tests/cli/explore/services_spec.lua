@@ -80,6 +80,11 @@ describe("a search", function()
     assert.same(ALL_PASSED, marks_of(results("explore signup.lua -w signups.lua --seeds 4")))
   end)
 
+  it("fits those faults into a short --time-limit", function()
+    assert.same(ALL_PASSED,
+      marks_of(results("explore signup.lua -w signups.lua --seeds 4 --time-limit 10")))
+  end)
+
   it("earns its ✔ in 30 seeds", function()
     assert.matches("\n✔ No failure", sim("explore signup.lua -w signups.lua --seeds 30").out)
   end)

@@ -46,12 +46,14 @@ local REAL_OUTAGES = { 12, 4, 1.5 } -- for programs that run in real time
 local BUSY = 4
 
 -- Returns the length of a fault: the next one of a list. It is longer for a service that is rarely
--- called, as by a timer, so that the fault meets a call.
+-- called, as by a timer, so that the fault meets a call. Under --time-limit it may be shorter, so
+-- that operations still follow the faults.
 ---@param list number[] seconds
 ---@param variant sim.ServiceVariant
 ---@return number
 local function length_of(list, variant)
-  return math.max(list[variant.lap % #list + 1], 1.5 * variant.service.gap)
+  local seconds = math.max(list[variant.lap % #list + 1], 1.5 * variant.service.gap)
+  return math.min(seconds, (variant.plan.time_limit or math.huge) / 4)
 end
 
 -- Returns faults that lose messages of each kind. In every other pass, the faults of a kind begin
@@ -62,14 +64,16 @@ end
 ---@param kinds string[]
 ---@return sim.Scheduled[]
 local function drops(variant, senders, receivers, kinds)
-  local windows, gap = {}, variant.lap % 2 == 0 and DROP_GAP or 0
+  local windows, seconds = {}, length_of({ DROP_SECONDS }, variant)
+  local step = math.min(DROP_GAP, seconds / (2 * DROP_ROUNDS))
+  local gap = variant.lap % 2 == 0 and step or 0
   local count = math.max(1, math.min(#kinds, MAX_KINDS))
   for round = 0, DROP_ROUNDS - 1 do
     for place = 0, count - 1 do
       table.insert(windows, { name = "drop", nodes = senders, others = receivers,
         kind = kinds[1] and kinds[(variant.lap * count + place) % #kinds + 1],
-        from = variant.from + round * gap + place * DROP_GAP / MAX_KINDS,
-        to = variant.from + length_of({ DROP_SECONDS }, variant) })
+        from = variant.from + round * gap + place * step / MAX_KINDS,
+        to = variant.from + seconds })
     end
   end
   return windows
@@ -95,9 +99,6 @@ end
 local function outage(variant)
   local traits = variant.plan.traits
   local seconds = length_of(traits.is_virtual and OUTAGES or REAL_OUTAGES, variant)
-  if variant.plan.time_limit then
-    seconds = math.min(seconds, variant.plan.time_limit / 2)
-  end
   local from, to, busy = variant.from, variant.from + seconds, length_of({ BUSY }, variant)
   return { { name = "cut", nodes = variant.nodes, others = { variant.service.name }, from = from,
     to = to } }, seconds > busy and { { from = from + busy, to = to } } or nil
