@@ -52,20 +52,20 @@ HOST_LIBRARY = $(BUILD)/libhost.a
 LIBRARY = $(if $(HAS_SIM),$(BUILD)/libsim.a) $(HOST_LIBRARY)
 SOURCES := $(sort $(wildcard core/*/*.c core/*/*/*.c))
 HOST_OBJECTS = $(patsubst %.c,$(BUILD)/%.o,$(filter $(foreach layer,$(HOST_LAYERS),core/$(layer)/%),$(SOURCES)))
-SIM_OBJECTS = $(patsubst %.c,$(BUILD)/%.o,$(filter core/disk/% core/turn/% core/sim/%,$(SOURCES)))
+SIM_OBJECTS = $(patsubst %.c,$(BUILD)/%.o,$(filter core/sim/disk/% core/sim/turn/% core/sim/%,$(SOURCES)))
 LIVE_OBJECTS = $(patsubst %.c,$(BUILD)/%.o,$(filter core/live/%,$(SOURCES)))
 LIVE := $(if $(HAS_SIM),$(shell scripts/libs has nats && echo live))
 # The supervisor runs native programs in virtual time. It exists for Linux on these processors, each
-# of which has a file in core/supervisor/tracee.
+# of which has a file in core/sim/supervisor/tracee.
 PROCESSORS = x86_64 aarch64
 PROCESSOR := $(filter $(PROCESSORS),$(if $(findstring linux,$(MACHINE)),$(firstword $(subst -, ,$(MACHINE)))))
 SUPERVISOR = $(if $(and $(HAS_SIM),$(PROCESSOR)),build/native/supervisor)
-SOURCES := $(filter-out $(patsubst %,core/supervisor/tracee/%.c,$(filter-out $(PROCESSOR),$(PROCESSORS))),$(SOURCES))
+SOURCES := $(filter-out $(patsubst %,core/sim/supervisor/tracee/%.c,$(filter-out $(PROCESSOR),$(PROCESSORS))),$(SOURCES))
 # All builds with one compiler share its objects. They have no sanitizers, since those read the
 # processor's clock, which the supervisor traps.
 NATIVE = build/$(subst /,-,$(subst $(space),-,$(CC)))/native
 NATIVE_COMPILE = $(CC) -std=c11 -D_GNU_SOURCE -Icore $(WARNINGS) $(WERROR) $(CFLAGS) $(CPPFLAGS) -MMD -MP
-SUPERVISOR_OBJECTS = $(patsubst %.c,$(NATIVE)/%.o,$(filter core/disk/% core/supervisor/%,$(SOURCES)) \
+SUPERVISOR_OBJECTS = $(patsubst %.c,$(NATIVE)/%.o,$(filter core/sim/disk/% core/sim/supervisor/%,$(SOURCES)) \
   $(addprefix core/base/,bytes.c hash.c map.c rng.c system.c) \
   $(addprefix core/wire/,json_read.c json_write.c number.c utf8.c))
 EXECUTABLES = $(BUILD)/hearsay $(LIVE:%=$(BUILD)/hearsay-%)
@@ -74,7 +74,7 @@ helpers_in = $(patsubst %.c,$(BUILD)/%.o,$(filter-out $1/test_%,$(wildcard $1/*.
 HOST_TESTS := $(call tests_in,tests/c)
 SIM_TESTS := $(filter-out $(if $(SUPERVISOR),,%/test_sockets),$(call tests_in,tests/c/sim))
 TESTS = $(HOST_TESTS) $(SIM_TESTS)
-FUZZERS = $(patsubst %.c,$(BUILD)/%,$(wildcard tests/fuzz/*.c))
+FUZZERS = $(patsubst %.c,$(BUILD)/%,$(wildcard tests/node/fuzz/*.c))
 SPECS = $(sort $(shell scripts/specs quick slow full | cut -d : -f 1))
 
 # What tests can make fail: failing_alloc.h and failing_calls.h in tests/c.
@@ -161,10 +161,10 @@ $(BUILD)/supervisor: $(SUPERVISOR_OBJECTS)
 # The one executable has the supervisor linked in, unless it has a sanitizer.
 ifneq ($(if $(SAN),,$(SUPERVISOR)),)
 $(BUILD)/hearsay $(BUILD)/hearsay-static: $(NATIVE)/supervisor_main.o \
-  $(filter-out %/main.o $(NATIVE)/core/base/% $(NATIVE)/core/disk/% $(NATIVE)/core/wire/%,$(SUPERVISOR_OBJECTS))
+  $(filter-out %/main.o $(NATIVE)/core/base/% $(NATIVE)/core/sim/disk/% $(NATIVE)/core/wire/%,$(SUPERVISOR_OBJECTS))
 endif
 
-$(NATIVE)/supervisor_main.o: core/supervisor/main/main.c $(NATIVE)/core/supervisor/main/main.o
+$(NATIVE)/supervisor_main.o: core/sim/supervisor/main/main.c $(NATIVE)/core/sim/supervisor/main/main.o
 	@$(CC) -std=c11 -D_GNU_SOURCE -Icore $(CFLAGS) $(CPPFLAGS) -Dmain=supervisor_main -c -o $@ $<
 
 $(NATIVE)/%.o: %.c $(NATIVE)/options
@@ -195,8 +195,8 @@ $(BUILD)/tests/%.o: tests/%.c $(BUILD)/options $(BUILD)/lua.cflags $(BUILD)/cmoc
 	@$(COMPILE) -gdwarf-4 -D_GNU_SOURCE -fno-optimize-sibling-calls -Itests/c $(TEST_CFLAGS) \
 	  @$(BUILD)/lua.cflags @$(BUILD)/cmocka.cflags -c -o $@ $<
 
-$(BUILD)/tests/c/sim/test_sockets: $(filter-out $(NATIVE)/core/supervisor/main/%, \
-  $(filter $(NATIVE)/core/supervisor/%,$(SUPERVISOR_OBJECTS)))
+$(BUILD)/tests/c/sim/test_sockets: $(filter-out $(NATIVE)/core/sim/supervisor/main/%, \
+  $(filter $(NATIVE)/core/sim/supervisor/%,$(SUPERVISOR_OBJECTS)))
 
 $(SIM_TESTS): $(call helpers_in,tests/c/sim) $(BUILD)/libsim.a
 $(TESTS): %: %.o $(call helpers_in,tests/c) $(HOST_LIBRARY) $(BUILD)/lua.libs $(BUILD)/cmocka.libs
@@ -227,7 +227,7 @@ $(BUILD)/options $(NATIVE)/options $(BUILD)/objects $(BUILD)/bundled: FORCE
 deps: ## install what building, tests and lint need
 	@scripts/deps build test lint
 	@echo "deps: everything is there"
-	@scripts/checkers/install || echo "deps: except for some checkers of new files, which lint skips"
+	@scripts/lint/install || echo "deps: except for some checkers of new files, which lint skips"
 	@scripts/deps wasm || echo "deps: except for programs in WebAssembly, whose tests are skipped"
 	@scripts/deps live || echo "deps: except for ./live, which needs the library of NATS"
 
@@ -257,7 +257,7 @@ executables: $(EXECUTABLES)
 lint: ## check style, layers, types and common faults (QUICK=1)
 	@scripts/deps build test lint
 	@$(MAKE) -s all $(BUILD)/cmocka.cflags
-	@scripts/lint $(BUILD)
+	@scripts/lint/run $(BUILD)
 
 format: ## bring the C code into style
 	clang-format -i $(wildcard core/*/*.[ch] core/*/*/*.[ch] tests/c/*.[ch] tests/c/*/*.[ch])

@@ -1,8 +1,8 @@
--- Prints lua/sim/grade/our_figures.lua. `make figures` writes that file.
+-- Prints lua/sim/challenge/our_figures.lua. `make figures` writes that file.
 
 local batch = require "sim.batch"
 local challenges = require "sim.options.challenges"
-local grade = require "sim.grade"
+local grade = require "sim.challenge"
 local lists = require "sim.base.lists"
 
 local SEED = 1

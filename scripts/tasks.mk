@@ -43,19 +43,19 @@ test-page: ## look at the pages in a headless Chromium (ONLY=text); with emcc, a
 	@scripts/deps build page
 	@$(MAKE) -s all
 	+@! command -v emcc >/dev/null || scripts/playground
-	@scripts/isolated python3 tests/page/main.py "$(ONLY)"
+	@scripts/isolated python3 tests/sim/pages/main.py "$(ONLY)"
 
 # $(call specs_at,START..): the specs whose paths begin so. A start without a spec is an error.
 specs_at = $(foreach start,$1,$(or $(filter $(start)%,$(SPECS)),$(error no spec begins with $(start))))
 
 # Another build changes only the C code, so it repeats only the tests that drive that code.
 CORE_SPECS = $(call specs_at,$(shell grep '^tests/' tests/core.txt))
-POSIX_SPECS = $(call specs_at,tests/cli/node/ tests/sim/real_time_)
+POSIX_SPECS = $(call specs_at,tests/node/ tests/sim/runs/real_time_)
 
 # Specs of what runs threads: sweeps over seeds, logs that a thread syncs, worlds of processes.
-THREADED_SPECS = $(call specs_at,tests/cli/explore/explore_ tests/cli/compare/compare_ \
-  tests/cli/node/data_ tests/lua/sim/explore/task_ tests/lua/sim/batch/long_sweep_ \
-  tests/sim/real_time_)
+THREADED_SPECS = $(call specs_at,tests/sim/commands/explore/explore_ tests/sim/commands/compare/compare_ \
+  tests/node/data_ tests/sim/units/explore/task_ tests/sim/units/batch/long_sweep_ \
+  tests/sim/runs/real_time_)
 
 # The unit tests that start threads, except test_watchdog: ThreadSanitizer holds signals back from
 # code that calls nothing, as the loops that the watchdog is to end.
@@ -67,13 +67,13 @@ test-native: ## run a program of each installed language in virtual time, and in
 	@$(MAKE) -s all executables
 	@. scripts/env && LANGUAGES=all HEARSAY_BUILD=$(BUILD) \
 	  scripts/isolated ./node --lua scripts/busted.lua -o plainTerminal \
-	  tests/supervisor/native/languages_spec.lua tests/supervisor/native/explore_spec.lua
+	  tests/sim/supervisor/native/languages_spec.lua tests/sim/supervisor/native/explore_spec.lua
 
 test-servers: ## run real servers and applications in virtual time; it unpacks them into vendor/local
 	@scripts/deps build test drivers
 	@scripts/deps servers
 	@$(MAKE) -s all executables
-	@./node --lua tests/findings/published/install.lua shrunk
+	@./node --lua tests/sim/findings/published/install.lua shrunk
 	@servers=$$PWD/vendor/local/servers/usr; PATH=$$PATH:$$servers/bin \
 	  LD_LIBRARY_PATH=$$servers/lib/$(PROCESSOR)-linux-gnu \
 	  scripts/isolated scripts/test $(BUILD) $$(scripts/specs servers)
@@ -82,31 +82,31 @@ test-suites: ## run tests of CPython and Go natively and in a node, and compare 
 	@scripts/deps build go
 	@scripts/deps suites
 	@$(MAKE) -s all
-	@. scripts/env && scripts/isolated python3 -B tests/reference/suites/main.py
+	@. scripts/env && scripts/isolated python3 -B tests/sim/reference/suites/main.py
 
 test-arm64: ## run the supervisor's specs and real servers under emulated arm64 kernels (ONLY=text; QUICK=1)
 	@scripts/deps build arm64 $(if $(QUICK),,go)
 	@scripts/deps sources
 	@$(MAKE) -s $(BUILD)/embed
-	@tests/supervisor/arm64/run --packages
-	+@scripts/isolated tests/supervisor/arm64/run $(BUILD)
+	@tests/sim/supervisor/arm64/run --packages
+	+@scripts/isolated tests/sim/supervisor/arm64/run $(BUILD)
 
 test-ext4: ## compare the simulated disk with a scratch ext4 image, as root (SEEDS=30; ONLY=kind)
 	@scripts/deps build
 	@$(MAKE) -s all
-	@scripts/isolated ./node --lua tests/reference/ext4/main.lua
+	@scripts/isolated ./node --lua tests/sim/reference/ext4/main.lua
 
 test-maelstrom: ## run the solutions under Maelstrom (ONLY=3e; MAELSTROM=path)
 	@scripts/deps build
 	@$(MAKE) -s all
-	@scripts/isolated ./node --lua tests/reference/maelstrom/main.lua build/maelstrom
+	@scripts/isolated ./node --lua tests/sim/reference/maelstrom/main.lua build/maelstrom
 
 test-published-bugs: ## score explore on published bugs of real servers (SEEDS=100; ONLY=text; SHRINK=no; QUICK=1)
 	@scripts/deps build test
 	@scripts/deps servers
-	@$(MAKE) -s all $(BUILD)/tests/bench/measure
-	@./node --lua tests/findings/published/install.lua
-	@scripts/isolated ./node --lua tests/findings/published/main.lua $(BUILD)
+	@$(MAKE) -s all $(BUILD)/tests/project/bench/measure
+	@./node --lua tests/sim/findings/published/install.lua
+	@scripts/isolated ./node --lua tests/sim/findings/published/main.lua $(BUILD)
 
 test-core: ## run the unit tests and the specs that tests/core.txt lists (for SAN=address,undefined)
 	@scripts/deps build test
@@ -147,21 +147,21 @@ site: playground ## write build/site: the manual with search, and the playground
 
 test-site: site ## try the search of the site in a headless Chromium
 	@scripts/deps page
-	@FILES=site_check.py scripts/isolated python3 tests/page/main.py
+	@FILES=site_check.py scripts/isolated python3 tests/sim/pages/main.py
 
 docs: all ## write the reference pages and lua/types from the code
 	@./node --lua scripts/docs.lua
 
 figures: all ## write the figures of our solutions that challenge shows
 	@./node --lua scripts/our_figures.lua > $(BUILD)/our_figures.lua
-	@mv $(BUILD)/our_figures.lua lua/sim/grade/our_figures.lua
+	@mv $(BUILD)/our_figures.lua lua/sim/challenge/our_figures.lua
 
-BENCH_PROGRAMS = $(BUILD)/tests/bench/measure $(if $(LIVE),$(BUILD)/tests/bench/nats)
+BENCH_PROGRAMS = $(BUILD)/tests/project/bench/measure $(if $(LIVE),$(BUILD)/tests/project/bench/nats)
 
 $(BENCH_PROGRAMS): %: %.o $(LIBRARY)
 	@$(LINK) -o $@ $< $(LIBRARY) -lm $(if $(LIVE),@$(BUILD)/nats.libs)
 
-$(BUILD)/tests/bench/disk_logs: %: %.o $(LIBRARY)
+$(BUILD)/tests/project/bench/disk_logs: %: %.o $(LIBRARY)
 	@$(LINK) -o $@ $< $(LIBRARY) -lsqlite3 -llmdb $(SYSTEM_LIBS)
 
 # $(call for_rows,NAMES,COMMAND): the command, if ONLY selects one of the benchmarks with those names.
@@ -178,23 +178,23 @@ bench: ## run the benchmarks, each beside its baseline (ONLY=text); 20 minutes
 	@$(call for_rows,server redis,scripts/deps redis)
 	@$(call for_rows,server etcd; beside etcd; new disk,scripts/deps etcd)
 	@$(MAKE) -s all $(BENCH_PROGRAMS)
-	@$(call for_rows,disk log,$(MAKE) -s $(BUILD)/tests/bench/disk_logs)
-	@. scripts/env && unset HEARSAY_CHECK_STORE && scripts/isolated ./node --lua tests/bench/main.lua $(BUILD) "$(ONLY)"
+	@$(call for_rows,disk log,$(MAKE) -s $(BUILD)/tests/project/bench/disk_logs)
+	@. scripts/env && unset HEARSAY_CHECK_STORE && scripts/isolated ./node --lua tests/project/bench/main.lua $(BUILD) "$(ONLY)"
 
 bench-guard: ## compare the instructions per message with the committed figures (UPDATE=1: commit new)
 	@scripts/deps build
 	@$(MAKE) -s all
-	@scripts/isolated ./node --lua tests/bench/guard.lua $(BUILD) "$(CC)" $(if $(UPDATE),update)
+	@scripts/isolated ./node --lua tests/project/bench/guard.lua $(BUILD) "$(CC)" $(if $(UPDATE),update)
 
 bench-steady: ## see that memory stays the same over ten million messages
 	@scripts/deps build
 	@$(MAKE) -s all $(BENCH_PROGRAMS)
-	@scripts/isolated ./node --lua tests/bench/steady.lua $(BUILD)
+	@scripts/isolated ./node --lua tests/project/bench/steady.lua $(BUILD)
 
 bench-large: ## flood 100,000 nodes, and check that all get every value; 15 GB and 5 minutes
 	@scripts/deps build
 	@$(MAKE) -s all
-	scripts/isolated ./sim test tests/bench/floods/node.lua --node-count 100000 --topology random:4 --latency 10 \
+	scripts/isolated ./sim test tests/project/bench/floods/node.lua --node-count 100000 --topology random:4 --latency 10 \
 	  --rate 20 --time-limit 5 --store $(BUILD)/bench/store
 
 variant-tables: ## run every solution without and with faults, and write the tables of the variants (SEEDS=5; 25 minutes)
@@ -206,13 +206,13 @@ test-planted-bugs: ## explore finds known bugs that we plant (SEEDS=1000; ONLY=t
 	$(if $(filter-out libraries,$(PROGRAMS)),$(error PROGRAMS must be libraries, or empty for our own code))
 	@scripts/deps build $(PROGRAMS)
 	@$(MAKE) -s all
-	@. scripts/env && scripts/isolated ./node --lua tests/findings/planted/main.lua $(PROGRAMS)
+	@. scripts/env && scripts/isolated ./node --lua tests/sim/findings/planted/main.lua $(PROGRAMS)
 
 test-raft-libraries: ## build lin-kv nodes on three Raft libraries into build/libraries, and try each
 	@scripts/deps build
 	@scripts/deps libraries || echo "deps: the adapters that need these are skipped"
 	@$(MAKE) -s all
-	@. scripts/env && scripts/isolated ./node --lua tests/findings/libraries/main.lua
+	@. scripts/env && scripts/isolated ./node --lua tests/sim/findings/libraries/main.lua
 
 # The correct programs are our solutions, or with PROGRAMS=servers PostgreSQL and Redis with
 # fsync=always, or with PROGRAMS=services a small service with each of its usual defences.
@@ -220,7 +220,7 @@ test-false-alarms: ## explore finds nothing in correct programs (SEEDS=100; PROG
 	@scripts/deps build
 	@$(MAKE) -s all
 ifeq ($(PROGRAMS),)
-	@scripts/isolated ./node --lua tests/sim/survive.lua $(SEEDS)
+	@scripts/isolated ./node --lua tests/challenges/survive.lua $(SEEDS)
 else ifeq ($(PROGRAMS),servers)
 	@scripts/deps servers
 	for name in redis postgres; do \
@@ -228,7 +228,7 @@ else ifeq ($(PROGRAMS),servers)
 else ifeq ($(PROGRAMS),services)
 	@scripts/deps servers
 	for habit in plain breaker backoff shed bucket warm ramp cached recycle cron crashonly; do \
-	  scripts/isolated ./sim explore tests/supervisor/servers/services/shop.lua habit=$$habit \
+	  scripts/isolated ./sim explore tests/sim/supervisor/servers/services/shop.lua habit=$$habit \
 	  --seeds $(or $(SEEDS),60) || exit; done
 else
 	$(error PROGRAMS must be servers or services, or empty for our solutions)
@@ -237,7 +237,7 @@ endif
 test-recovery: ## disturb loaded clusters, and check that each recovers (SEEDS=200 FROM=1 ONLY=text)
 	@scripts/deps build
 	@$(MAKE) -s all
-	@scripts/isolated ./node --lua tests/protocols/recovery/main.lua
+	@scripts/isolated ./node --lua tests/lua/protocols/recovery/main.lua
 
 test-mutants: export HEARSAY_BUILD = $(BUILD)
 test-mutants: export COMPILER = $(CC) -std=c11 $(SYSTEM) -Icore -O1
@@ -247,42 +247,42 @@ test-mutants: ## change each condition, assignment, call and bound of the protoc
 	@scripts/deps build test lint
 	@$(MAKE) -s all test-programs
 	@. scripts/env && parser=$$(first_file "share/lua/5.1 share/lua/5.4" luacheck/parser.lua) && \
-	  LUACHECK=$${parser%/luacheck/*} scripts/isolated ./node --lua tests/protocols/mutants/main.lua
+	  LUACHECK=$${parser%/luacheck/*} scripts/isolated ./node --lua tests/lua/protocols/mutants/main.lua
 
 test-combinations: ## correct nodes pass under any command, fault, network and engine (COUNT=300 SEED=1)
 	@scripts/deps build test
 	@$(MAKE) -s all
-	@. scripts/env && scripts/isolated ./node --lua tests/findings/verdicts/main.lua combinations
+	@. scripts/env && scripts/isolated ./node --lua tests/sim/findings/verdicts/main.lua combinations
 
 test-faults: ## each fault takes effect on a canary, or is reported as idle (COUNT=300 SEED=1)
 	@scripts/deps build test
 	@$(MAKE) -s all
-	@. scripts/env && scripts/isolated ./node --lua tests/findings/verdicts/main.lua canaries
+	@. scripts/env && scripts/isolated ./node --lua tests/sim/findings/verdicts/main.lua canaries
 
 test-checkers: ## the checkers catch nodes that get one kind of reply wrong (COUNT=300 SEED=1 ONLY=text)
 	@scripts/deps build test
 	@$(MAKE) -s all
-	@. scripts/env && scripts/isolated ./node --lua tests/findings/verdicts/main.lua saboteurs
+	@. scripts/env && scripts/isolated ./node --lua tests/sim/findings/verdicts/main.lua saboteurs
 
 test-typos: ## misspell each name of some scripts, and score how often the screen names the typo
 	@scripts/deps build
 	@$(MAKE) -s all
-	@scripts/isolated ./node --lua tests/findings/typos/main.lua
+	@scripts/isolated ./node --lua tests/sim/findings/typos/main.lua
 
 ROUNDS = 100
 
 test-crashes: ## kill -9 real nodes under load, and see that they keep what they acknowledged (ROUNDS=100)
 	@scripts/deps build
 	@$(MAKE) -s all
-	@trap '' PIPE; scripts/isolated ./node --lua tests/crash/small_disk.lua
-	@trap '' PIPE; scripts/isolated ./node --lua tests/crash/main.lua $(ROUNDS)
+	@trap '' PIPE; scripts/isolated ./node --lua tests/node/crash/small_disk.lua
+	@trap '' PIPE; scripts/isolated ./node --lua tests/node/crash/main.lua $(ROUNDS)
 
 MB = 2000
 
 test-soak: ## feed gigabytes to a node: all answered, and memory stays the same (MB=2000)
 	@scripts/deps build
 	@$(MAKE) -s all
-	@trap '' PIPE; scripts/isolated ./node --lua tests/soak/main.lua $(MB)
+	@trap '' PIPE; scripts/isolated ./node --lua tests/node/soak/main.lua $(MB)
 
 test-nats: export LIVE_COMPILE = $(CC) $(ALL_CFLAGS) $(LDFLAGS) @$(BUILD)/lua.cflags
 test-nats: export LIVE_LIBRARIES = $(addprefix $(BUILD)/core/main/,live.o program.o not_embedded.o) \
@@ -307,13 +307,13 @@ test-multi-host: ## run the challenges on five hosts with real servers, in names
 test-compatibility: ## check that programs and data of earlier releases still work (ONLY=text; QUICK=1; UPDATE=1: record theirs)
 	@scripts/deps build
 	@$(MAKE) -s all
-	@. scripts/env && scripts/isolated ./node --lua tests/compatibility/releases/main.lua "$(ONLY)"
+	@. scripts/env && scripts/isolated ./node --lua tests/project/compatibility/releases/main.lua "$(ONLY)"
 
 test-upgrade: ## upgrade clusters of the last release node by node, under load (ONLY=pattern; QUICK=1; OLD=its built tree)
 	@scripts/deps build nodejs
 	@$(MAKE) -s all
-	@. scripts/env && old=$(or $(OLD),$$(./node --lua tests/compatibility/upgrade/old_tree.lua)) && \
-	  if [ -n "$$old" ]; then scripts/isolated node tests/compatibility/upgrade/main.mjs "$$old" "$(ONLY)"; \
+	@. scripts/env && old=$(or $(OLD),$$(./node --lua tests/project/compatibility/upgrade/old_tree.lua)) && \
+	  if [ -n "$$old" ]; then scripts/isolated node tests/project/compatibility/upgrade/main.mjs "$$old" "$(ONLY)"; \
 	  else echo "error: make test-upgrade needs the git history, or OLD" >&2; exit 1; fi
 
 test-determinism: ## run the same seeds in other processes, address layouts, threads and builds, and compare
@@ -364,8 +364,8 @@ rockspec: ## write a rockspec for luarocks install into build/dist (GIT_URL: by 
 # Every C file that a Mac compiles, including those that need libnats or cmocka to be linked.
 .PHONY: portable-objects
 portable-objects: $(TESTS:=.o) $(call helpers_in,tests/c) $(call helpers_in,tests/c/sim) $(FUZZERS:=.o) \
-  $(BUILD)/tests/bench/measure.o $(BUILD)/tests/bench/nats.o \
-  $(patsubst %.c,$(BUILD)/%.o,$(filter-out core/supervisor/% %/no_dlopen.c,$(SOURCES)))
+  $(BUILD)/tests/project/bench/measure.o $(BUILD)/tests/project/bench/nats.o \
+  $(patsubst %.c,$(BUILD)/%.o,$(filter-out core/sim/supervisor/% %/no_dlopen.c,$(SOURCES)))
 
 cross: ## build the one executable for macOS and for Linux on arm64, and run the last under qemu
 	@scripts/deps build test live

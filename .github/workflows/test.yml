@@ -32,7 +32,7 @@ jobs:
       - run: git config --global --add safe.directory '*'
       - run: scripts/deps build test go readers
       - run: make test ONLY=arm64/processor
-      - run: make test ONLY=tests/supervisor/native/
+      - run: make test ONLY=tests/sim/supervisor/native/
       - run: make test-false-alarms PROGRAMS=servers SEEDS=5
   macos: # the README's two commands
     runs-on: macos-26

@@ -8,7 +8,7 @@
 #include "sim/clock.h"
 #include "sim/network/network.h"
 #include "sim/observers/disk_calls.h"
-#include "turn/turn.h"
+#include "sim/turn/turn.h"
 
 enum { QUOTED_BYTES = 400, MEMBER_GROUPS = 9 };
 
@@ -82,7 +82,7 @@ struct log_mark {
 
 /* The faults of a member's disk, and what they have done. */
 struct disk_faults {
-  struct bytes rules; /* see disk/disk_rules.h */
+  struct bytes rules; /* see sim/disk/disk_rules.h */
   struct disk_calls calls;
   struct bytes trace; /* of a run that is inspected: see world_take_disk_step */
   int leaves_zeros;   /* in its next kill */

@@ -24,7 +24,7 @@
 #include "sim/observers/unanswered.h"
 #include "sim/observers/wakes.h"
 #include "sim/recorder/steps.h"
-#include "turn/ending.h"
+#include "sim/turn/ending.h"
 #include "wire/envelope.h"
 
 struct world_options {
@@ -159,7 +159,7 @@ int world_send(struct member *m, struct slice dest, struct slice line);
 void world_take_disk_call(struct member *m, enum disk_call call, enum disk_outcome outcome,
                           const char *path);
 
-/* Keeps the text of such a call: see disk/disk_trace.h. */
+/* Keeps the text of such a call: see sim/disk/disk_trace.h. */
 void world_take_disk_step(struct member *m, const char *text);
 
 /* A program has exited, or a script has raised an error. Returns whether an error or damage of its

@@ -4,7 +4,7 @@
 local sorted = require "hearsay.sorted"
 local system = require "sim.base.system"
 
-local FOLDER = "core/supervisor/"
+local FOLDER = "core/sim/supervisor/"
 
 local linux = {}
 

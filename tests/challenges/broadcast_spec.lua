@@ -1,7 +1,7 @@
 -- #slow
 -- Challenge 3, broadcast: what each script costs, how late values are, and what it survives.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 
 local TASK = "--node-count 25 --rate 100 --time-limit 20 --latency 100 --availability total "
 local HUB = "challenges/broadcast_3d.lua"

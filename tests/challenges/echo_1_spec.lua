@@ -1,6 +1,6 @@
 -- Challenge 1: echo.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 
 local ECHO = "challenges/echo_1.lua"
 

@@ -2,7 +2,7 @@
 -- The services of challenges/examples. `make test-false-alarms` searches them with their workloads.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local testing = require "hearsay.testing"
 
 describe("the example", function()

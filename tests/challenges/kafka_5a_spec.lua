@@ -1,7 +1,7 @@
 -- Challenge 5a: logs on a single node.
 
-local bench = dofile("tests/sim/bench.lua")
-local kafka_lab = dofile("tests/sim/kafka_lab.lua")
+local bench = dofile("tests/helpers/bench.lua")
+local kafka_lab = dofile("tests/helpers/kafka_lab.lua")
 local testing = require "hearsay.testing"
 
 local SCRIPT = "challenges/kafka_5a.lua"

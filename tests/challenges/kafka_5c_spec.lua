@@ -1,8 +1,8 @@
 -- #slow
 -- Challenge 5c: replicated logs without coordination, and the variant that has them on disk.
 
-local bench = dofile("tests/sim/bench.lua")
-local kafka_lab = dofile("tests/sim/kafka_lab.lua")
+local bench = dofile("tests/helpers/bench.lua")
+local kafka_lab = dofile("tests/helpers/kafka_lab.lua")
 local testing = require "hearsay.testing"
 
 local SCRIPT = "challenges/kafka_5c.lua"

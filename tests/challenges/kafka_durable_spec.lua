@@ -1,8 +1,8 @@
 -- #slow
 -- Kafka nodes with their logs on disk: messages that anybody heard of survive a kill of all nodes.
 
-local bench = dofile("tests/sim/bench.lua")
-local kafka_lab = dofile("tests/sim/kafka_lab.lua")
+local bench = dofile("tests/helpers/bench.lua")
+local kafka_lab = dofile("tests/helpers/kafka_lab.lua")
 local randoms = require "hearsay.random"
 local testing = require "hearsay.testing"
 

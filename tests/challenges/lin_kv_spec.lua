@@ -1,7 +1,7 @@
 -- #slow
 -- Linearizable registers, and transactions over lists: by Raft, and by the service lin-kv.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local json = require "hearsay.json"
 local testing = require "hearsay.testing"
 

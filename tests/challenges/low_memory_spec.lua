@@ -1,6 +1,6 @@
 -- #slow
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("once memory is back, without a restart,", function()
   local sh = shell.open(teardown)
@@ -8,7 +8,7 @@ describe("once memory is back, without a restart,", function()
   local function check(script, first, last)
     for seed = first, last do
       local command = ("./sim test challenges/%s --node-count 3 --rate 30 --time-limit 6 "
-        .. "--latency 10 --nemesis tests/sim/low_memory_only.lua --nemesis-interval 1 "
+        .. "--latency 10 --nemesis tests/challenges/low_memory_only.lua --nemesis-interval 1 "
         .. "--recovery 30 --seed %d --json --no-report --store %s")
         :format(script, seed, sh:path("store"))
       assert.equal("valid", json.decode(shell.output(command))["verdict-record"].kind, command)

@@ -1,6 +1,6 @@
 -- The challenges whose nodes merge states: g_counter_4.lua, pn_counter.lua and g_set.lua.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local json = require "hearsay.json"
 local testing = require "hearsay.testing"
 

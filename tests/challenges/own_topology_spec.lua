@@ -2,8 +2,8 @@
 -- The word `topology` in the scripts of 3d and 3e, and what commands say if --topology is not used.
 
 local changes = require "sim.show.changes"
-local bench = dofile("tests/sim/bench.lua")
-local shell = dofile("tests/cli/shell.lua")
+local bench = dofile("tests/helpers/bench.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local watch = require "sim.commands.watch"
 
 local SCRIPT = "challenges/broadcast_3e.lua"

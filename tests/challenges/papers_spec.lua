@@ -1,7 +1,7 @@
 -- #slow
 -- Rumor mongering and GossipSub follow the laws of their papers.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 
 describe("rumor mongering", function()
   local function residue_and_traffic(parameters)

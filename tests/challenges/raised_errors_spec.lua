@@ -1,6 +1,6 @@
 -- One call that raises must not leave a flag set that stops a node for good.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local testing = require "hearsay.testing"
 
 -- A script in which the next node.rpc or sync of a log raises, after a message "trap".

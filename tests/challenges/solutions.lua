@@ -6,7 +6,7 @@ local lists = require "sim.base.lists"
 
 local PATHS = "challenges/*.lua challenges/variants/kafka_5c_durable.lua tests/sim/right/*.lua"
 
-local LOW_MEMORY = "low-memory,tests/sim/low_memory_only.lua" -- with and without a restart
+local LOW_MEMORY = "low-memory,tests/challenges/low_memory_only.lua" -- with and without a restart
 
 local solutions = {}
 

@@ -1,8 +1,8 @@
 -- One short run of each correct node, with a partition if it survives one. The slow specs and
 -- `make test-false-alarms` have the many seeds.
 
-local bench = dofile("tests/sim/bench.lua")
-local solutions = dofile("tests/sim/solutions.lua")
+local bench = dofile("tests/helpers/bench.lua")
+local solutions = dofile("tests/challenges/solutions.lua")
 
 describe("a short run is valid:", function()
   for _, node in ipairs(solutions.find()) do

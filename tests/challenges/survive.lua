@@ -7,8 +7,8 @@
 
 local json = require "hearsay.json"
 local lists = require "hearsay.internal.lists"
-local shell = dofile("tests/cli/shell.lua")
-local solutions = dofile("tests/sim/solutions.lua")
+local shell = dofile("tests/helpers/shell.lua")
+local solutions = dofile("tests/challenges/solutions.lua")
 
 local ONLY = os.getenv("ONLY")
 local IS_TOGETHER = (os.getenv("TOGETHER") or "") ~= ""

@@ -1,7 +1,7 @@
 -- #slow
 -- Challenges 6a, 6b and 6c and their variants: transactions over registers.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local json = require "hearsay.json"
 local testing = require "hearsay.testing"
 

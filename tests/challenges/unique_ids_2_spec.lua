@@ -1,7 +1,7 @@
 -- #slow
 -- Challenge 2: unique ids, in each of their forms.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 
 local KINDS = { flake = "integer", counter = "string", uuid7 = "string" }
 

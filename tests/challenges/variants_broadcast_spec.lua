@@ -1,7 +1,7 @@
 -- #slow
 -- The other ways to broadcast: they cost what their headers say, and break where they say so.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local testing = require "hearsay.testing"
 
 local N = 25
@@ -58,7 +58,7 @@ for _, variant in ipairs(VARIANTS) do
 end
 
 describe("a plain form", function()
-  local shell = dofile("tests/cli/shell.lua")
+  local shell = dofile("tests/helpers/shell.lua")
   local sh = shell.open(teardown)
 
   for _, case in ipairs({ { "3c", "plain_retry", "" }, { "3d", "plain_rounds", "window=0.1" },

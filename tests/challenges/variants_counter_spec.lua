@@ -1,7 +1,7 @@
 -- #slow
 -- The other counters: they cost what their headers say, and break where they say so.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local testing = require "hearsay.testing"
 
 local TASK = "--node-count 3 --rate 100 --time-limit 20 "

@@ -1,7 +1,7 @@
 -- #slow
 -- The other ways to make unique ids.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 
 local ROUGH = "--node-count 3 --rate 200 --time-limit 20 --nemesis-interval 2 --nemesis "
 

@@ -1,9 +1,9 @@
 -- #slow
 -- The variants of kafka: valid without faults, and wrong or slow where their headers say so.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local json = require "hearsay.json"
-local kafka_lab = dofile("tests/sim/kafka_lab.lua")
+local kafka_lab = dofile("tests/helpers/kafka_lab.lua")
 local testing = require "hearsay.testing"
 
 local CALM = "--node-count 2 --rate 300 --concurrency 2n --time-limit 5"

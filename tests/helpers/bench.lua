@@ -1,11 +1,11 @@
 -- Runs challenges in the bench, in virtual time, for the specs.
 --
---     local bench = dofile("tests/sim/bench.lua")
+--     local bench = dofile("tests/helpers/bench.lua")
 --     local run = bench.valid("challenges/broadcast_3d.lua", "--node-count 25 --rate 100")
 --     assert(run.results.net.servers["msgs-per-op"] < 2)
 
 local kinds = require "sim.base.kinds"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local store = require "sim.store"
 local trial = require "sim.run.trial"
 local verdicts = require "sim.show.verdict"

@@ -1,7 +1,7 @@
 -- Lists the nodes of tests/sim/broken: `file`, `path`, the `challenge` that fits, and `arguments`
 -- with both.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local CHALLENGES = { broadcast = "3c", counter = "4", g = "g-set", kafka = "5b", lin = "lin-kv",
   raft = "lin-kv", txn = "6c", unique = "2" }

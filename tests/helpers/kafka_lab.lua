@@ -1,6 +1,6 @@
 -- Helpers for the specs of kafka scripts.
 --
---     local kafka_lab = dofile("tests/sim/kafka_lab.lua")
+--     local kafka_lab = dofile("tests/helpers/kafka_lab.lua")
 --     kafka_lab.refuses_what_is_malformed("challenges/kafka_5a.lua", 1)
 
 local assert = require "luassert"

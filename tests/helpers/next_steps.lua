@@ -1,13 +1,13 @@
 -- Runs a command, then each command that it prints, and so on, as a user who pastes them would.
 --
---     local next_steps = dofile("tests/cli/next_steps.lua")
+--     local next_steps = dofile("tests/helpers/next_steps.lua")
 --     local ran = next_steps.follow("hearsay new 3b")
 --
 -- Each chain has an empty folder, with the links that a clone has. A step may find a bug, since a
 -- starter solves nothing, but it must not be refused or fail to run. Searches get few seeds.
 
-local built = dofile("tests/cli/built.lua")
-local shell = dofile("tests/cli/shell.lua")
+local built = dofile("tests/helpers/built.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local DEPTH = 3 -- of the steps that follow the first command
 local SEEDS = { challenge = 1, explore = 2 }

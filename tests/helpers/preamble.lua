@@ -1,7 +1,7 @@
 -- Starts an executable script in both ways in which kernels split a #! line. Linux passes all that
 -- follows the interpreter as one argument. macOS ends the line at a #, and splits it at blanks.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local INIT = '{"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0",'
   .. '"node_ids":["n0"]}}\n'

@@ -1,11 +1,11 @@
 -- A program that runs beside a spec: the spec writes to it, signals it, and waits for its output.
 --
---     local running = dofile("tests/cli/running.lua")
+--     local running = dofile("tests/helpers/running.lua")
 --     local program <close> = running.start(sh, "./node challenges/echo_1.lua")
 --     program:write(line .. "\n")
 --     program:expect("init_ok")
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local PATIENCE_S = 120
 

@@ -1,7 +1,7 @@
 -- Runs real programs for the specs, as a shell would: input through a pipe, output and
 -- diagnostics collected, exit status known.
 --
---     local shell = dofile("tests/cli/shell.lua")
+--     local shell = dofile("tests/helpers/shell.lua")
 --     local sh = shell.open(teardown)
 --
 --     local ran = sh:run("./node --version")

@@ -1,7 +1,7 @@
 -- Talks to the real ./node through pipes: each call starts one, sends it init and the given
 -- lines, and collects what it says until it ends.
 --
---     local talk = dofile("tests/cli/talk.lua")(sh)
+--     local talk = dofile("tests/helpers/talk.lua")(sh)
 --     local said = talk.to("challenges/echo_1.lua",
 --       { talk.message({ type = "echo", msg_id = 2 }) })
 --     said.replies  -- the messages behind init_ok, decoded
@@ -9,7 +9,7 @@
 --     said.status
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 return function(sh)
   local talk = {}

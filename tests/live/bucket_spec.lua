@@ -2,7 +2,7 @@
 -- Buckets that an operator has made, their replicas, and stores that are full.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("the bucket of a cluster", function()
   if not os.execute("[ -x live ] && command -v nats-server >/dev/null") then

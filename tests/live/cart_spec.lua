@@ -1,14 +1,14 @@
 -- #slow
 -- The commands with which lua/docs/cart.md runs its script over NATS. Its blocks are marked as
--- text, so that tests/docs does not run them without a server of its own.
+-- text, so that tests/project/docs does not run them without a server of its own.
 --
 -- If HEARSAY names an installed executable, this runs the whole page with it, and never as root.
 
-local isolation = dofile("tests/cli/isolation.lua")
+local isolation = dofile("tests/helpers/isolation.lua")
 local json = require "hearsay.json"
-local page = dofile("tests/docs/page.lua")
-local reader = dofile("tests/docs/reader.lua")
-local shell = dofile("tests/cli/shell.lua")
+local page = dofile("tests/project/docs/page.lua")
+local reader = dofile("tests/project/docs/reader.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local PAGE = "lua/docs/cart.md"
 local INSTALLED = os.getenv("HEARSAY")

@@ -1,7 +1,7 @@
 -- #slow
 -- How a host finds a server, secures its connection, and notices that the server is lost.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("the connection to NATS", function()
   if not os.execute("[ -x live ] && command -v nats-server >/dev/null") then

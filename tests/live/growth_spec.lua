@@ -1,7 +1,7 @@
 -- #slow
 -- A cluster of real hosts grows from three nodes to five, with a full stop.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 -- Each service stores numbers. `has` says whether the reply to `get(n)` shows the number.
 local SERVICES = {

@@ -1,7 +1,7 @@
 -- #slow
 -- Which machine has which id, through reboots, cuts and replacements.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("a host of ./live", function()
   if not os.execute("[ -x live ] && command -v nats-server >/dev/null") then

@@ -4,7 +4,7 @@
 --     local server = lab.serve("name", "-js")
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 return function(sh)
   local lab = {}

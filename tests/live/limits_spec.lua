@@ -2,7 +2,7 @@
 -- ./live at the limits of NATS, and with servers that fail.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("./live", function()
   if not os.execute("[ -x live ] && command -v nats-server >/dev/null") then

@@ -2,7 +2,7 @@
 -- ./live with a server of its own. It needs nats-server, and ./live needs the library of NATS.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("./live", function()
   local sh = shell.open()

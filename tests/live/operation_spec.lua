@@ -2,7 +2,7 @@
 -- Stopping a host, watching it, and what it outlasts.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("a host of ./live", function()
   if not os.execute("[ -x live ] && command -v nats-server >/dev/null") then

@@ -4,8 +4,8 @@
 -- Each machine is a folder, with its own etc, srv and var. This file stands in for systemctl,
 -- journalctl and apt-get; a shell runs all other commands.
 
-local isolation = dofile("tests/cli/isolation.lua")
-local shell = dofile("tests/cli/shell.lua")
+local isolation = dofile("tests/helpers/isolation.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local IDS = { "n0", "n1", "n2" }
 local OPTIONS, ARGUMENTS = shell.read("lua/docs/operations.md")

@@ -1,8 +1,8 @@
 -- #slow
 -- The page about outside services, whose last example runs a mailer on NATS.
 
-local isolation = dofile("tests/cli/isolation.lua")
-local page = dofile("tests/docs/page.lua")
+local isolation = dofile("tests/helpers/isolation.lua")
+local page = dofile("tests/project/docs/page.lua")
 
 describe("the manual's mailer", function()
   if isolation.obstacle() then

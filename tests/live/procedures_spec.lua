@@ -2,8 +2,8 @@
 -- The manual's procedures for Raft, on real hosts.
 
 local json = require "hearsay.json"
-local isolation = dofile("tests/cli/isolation.lua")
-local shell = dofile("tests/cli/shell.lua")
+local isolation = dofile("tests/helpers/isolation.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("an operator of Raft", function()
   if not os.execute("[ -x live ] && command -v nats-server >/dev/null") then

@@ -1,8 +1,8 @@
 -- #slow
 -- The commands of lua/docs/operations.md keep every acknowledged write.
 
-local isolation = dofile("tests/cli/isolation.lua")
-local shell = dofile("tests/cli/shell.lua")
+local isolation = dofile("tests/helpers/isolation.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local start = dofile("tests/live/operator.lua")
 
 local PAGE, ALL = "operations.md", "n0 n1 n2"

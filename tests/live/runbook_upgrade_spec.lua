@@ -2,8 +2,8 @@
 -- The commands of lua/docs/releases.md upgrade a cluster of the last release. This builds that
 -- release, unless OLD names its built tree.
 
-local isolation = dofile("tests/cli/isolation.lua")
-local shell = dofile("tests/cli/shell.lua")
+local isolation = dofile("tests/helpers/isolation.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local start = dofile("tests/live/operator.lua")
 
 describe("an operator who types the manual's commands", function()
@@ -22,7 +22,7 @@ describe("an operator who types the manual's commands", function()
   it("upgrades node by node, and keeps every acknowledged write", function()
     local tree = os.getenv("OLD")
     if not tree then
-      local pipe = assert(io.popen("./node --lua tests/compatibility/upgrade/old_tree.lua"))
+      local pipe = assert(io.popen("./node --lua tests/project/compatibility/upgrade/old_tree.lua"))
       tree = pipe:read("l")
       assert(pipe:close())
     end

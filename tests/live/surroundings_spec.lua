@@ -2,8 +2,8 @@
 -- Hosts among servers of different versions and settings, watchers, and readers of their logs.
 
 local json = require "hearsay.json"
-local isolation = dofile("tests/cli/isolation.lua")
-local shell = dofile("tests/cli/shell.lua")
+local isolation = dofile("tests/helpers/isolation.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("the surroundings of a host:", function()
   if not os.execute("[ -x live ] && command -v nats-server >/dev/null") then

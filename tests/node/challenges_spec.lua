@@ -1,11 +1,11 @@
 -- The challenges as Maelstrom starts them: processes that read and write lines. What they do as a
--- cluster is in tests/sim.
+-- cluster is in tests/challenges.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("a challenge over pipes", function()
   local sh = shell.open(teardown)
-  local talk = dofile("tests/cli/talk.lua")(sh)
+  local talk = dofile("tests/helpers/talk.lua")(sh)
 
   it("starts by one path, from any folder, and answers init", function()
     for _, path in ipairs(shell.lines(sh:run("ls challenges/*.lua challenges/variants/*.lua").out))

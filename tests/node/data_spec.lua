@@ -1,13 +1,13 @@
 -- Real nodes with logs in real files.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local quote = shell.quote
 local SCRIPT = "tests/lua/fixtures/durable.lua"
 
 describe("./node --data", function()
   local sh, count = shell.open(teardown), 0
-  local talk = dofile("tests/cli/talk.lua")(sh)
+  local talk = dofile("tests/helpers/talk.lua")(sh)
 
   -- A folder that is not there yet.
   local function new_folder()

@@ -1,14 +1,14 @@
 -- #slow
 -- SIGUSR1 makes ./node describe itself.
 
-local running = dofile("tests/cli/running.lua")
-local shell = dofile("tests/cli/shell.lua")
+local running = dofile("tests/helpers/running.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local WHOLE = "describes itself:\n.-received\n"
 
 describe("at SIGUSR1 a node", function()
   local sh = shell.open(teardown)
-  local talk = dofile("tests/cli/talk.lua")(sh)
+  local talk = dofile("tests/helpers/talk.lua")(sh)
 
   local script = sh:write("n.lua", [[
     local node = require "hearsay"

@@ -1,13 +1,13 @@
 -- How ./node ends: the input ends, the reader goes away, a descriptor fails.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local ECHO = "./node challenges/echo_1.lua"
 
 describe("at the end of input", function()
   local sh = shell.open(teardown)
-  local talk = dofile("tests/cli/talk.lua")(sh)
+  local talk = dofile("tests/helpers/talk.lua")(sh)
 
   -- Waits as it is told, in the order of the messages.
   local waiting = sh:write("waiting.lua", [[
@@ -134,7 +134,7 @@ end)
 
 describe("without a reader", function()
   local sh = shell.open(teardown)
-  local talk = dofile("tests/cli/talk.lua")(sh)
+  local talk = dofile("tests/helpers/talk.lua")(sh)
   local echo = talk.message({ type = "echo", msg_id = 2, echo = ("x"):rep(100) })
 
   -- Endless input, until nobody takes it.
@@ -163,7 +163,7 @@ end)
 
 describe("with a broken descriptor", function()
   local sh = shell.open(teardown)
-  local talk = dofile("tests/cli/talk.lua")(sh)
+  local talk = dofile("tests/helpers/talk.lua")(sh)
   local input = talk.init() .. "\n" .. talk.message({ type = "echo", msg_id = 2 }) .. "\n"
 
   for name, case in pairs {

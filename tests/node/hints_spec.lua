@@ -1,6 +1,6 @@
 -- What a script's author sees: printed tables, the lines of errors, and hints.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local sh = shell.open(teardown)
 

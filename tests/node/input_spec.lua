@@ -2,13 +2,13 @@
 -- reply if there is somebody to reply to, and one line on stderr. Then the node serves the next
 -- message.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local ECHO = "./node challenges/echo_1.lua"
 
 describe("./node", function()
   local sh = shell.open(teardown)
-  local talk = dofile("tests/cli/talk.lua")(sh)
+  local talk = dofile("tests/helpers/talk.lua")(sh)
   local good = talk.message({ type = "echo", msg_id = 99, echo = "good" }, "c9")
 
   -- A message of c1 with the rest of its body, as text.

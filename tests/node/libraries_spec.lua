@@ -2,7 +2,7 @@
 -- Libraries, C modules and debug hooks in ./node.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local sh = shell.open(teardown)
 

@@ -2,11 +2,11 @@
 -- The limits of a node: at each there is an error that names the option that raises it, and the
 -- node serves the next message. tests/c/test_limits.c has each limit in virtual time.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("limits of ./node:", function()
   local sh = shell.open(teardown)
-  local talk = dofile("tests/cli/talk.lua")(sh)
+  local talk = dofile("tests/helpers/talk.lua")(sh)
 
   -- The bodies that a script's node answers to messages of these types, in the order of these, and
   -- its diagnostics as one text. The last message is a ping, which must be answered.

@@ -1,6 +1,6 @@
 -- ./node --lua: plain Lua with Hearsay's modules, in which the specs themselves run.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("./node --lua", function()
   local sh = shell.open(teardown)

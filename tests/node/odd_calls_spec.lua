@@ -1,7 +1,7 @@
 -- No function in C crashes the program, whatever its arguments, inside a node or outside.
 -- SEEDS=500 searches longer.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local SEEDS, CALLS = tonumber(os.getenv("SEEDS")) or 2, 5000
 local INPUT = '{"src":"c1","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0",'

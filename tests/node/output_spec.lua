@@ -1,7 +1,7 @@
 -- Each request gets a whole reply, whatever else the script writes or the line holds.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local sh = shell.open(teardown)
 

@@ -2,7 +2,7 @@
 -- A real node whose input comes much faster than it can work keeps few requests in memory,
 -- whatever its handlers wait for, and answers them all.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local REQUESTS = 50000 -- all at once; one read of the input has about a thousand
 local MAX_WAITING = 13000 -- two batches, each of a few reads

@@ -2,13 +2,13 @@
 -- How ./node is started: from where, by what name, with which options, and with scripts that do not
 -- load.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local quote = shell.quote
 
 describe("./node", function()
   local sh = shell.open(teardown)
-  local talk = dofile("tests/cli/talk.lua")(sh)
+  local talk = dofile("tests/helpers/talk.lua")(sh)
 
   local program, echo = quote(sh.root .. "/node"), "challenges/echo_1.lua"
   local odd = sh:path("a 'b' \"c\"")

@@ -1,12 +1,12 @@
 -- ./node --trace: messages in and out, readable, on standard error, and nothing else changes.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local quote = shell.quote
 
 describe("./node --trace", function()
   local sh = shell.open(teardown)
-  local talk = dofile("tests/cli/talk.lua")(sh)
+  local talk = dofile("tests/helpers/talk.lua")(sh)
   local long = ("x"):rep(300)
   local input = table.concat({
     talk.message('{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1","n2"]}', "c0"),

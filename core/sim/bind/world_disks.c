@@ -1,4 +1,4 @@
-/*** The methods of hearsay.world that inject disk faults. core/disk/disk_rules.h describes how a
+/*** The methods of hearsay.world that inject disk faults. core/sim/disk/disk_rules.h describes how a
  * faulty disk behaves.
  * @module hearsay.world */
 #include "bind/bind.h"

@@ -24,7 +24,7 @@ static int inspect(lua_State *L)
 
 /*** Returns the calls to a node's disk since `inspect` was called.
  * @tparam string id
- * @treturn string an entry for each call: its time, a space, the text that core/disk/disk_trace.h
+ * @treturn string an entry for each call: its time, a space, the text that core/sim/disk/disk_trace.h
  *   describes, and a zero byte */
 static int disk_trace(lua_State *L)
 {
@@ -71,7 +71,7 @@ static int description(lua_State *L)
 }
 
 /*** Copies the files of a program that runs in virtual time into a real folder. For a native
- * program it also writes core files; see core/supervisor/main/dump.h. Call it after the run, or
+ * program it also writes core files; see core/sim/supervisor/main/dump.h. Call it after the run, or
  * before any other event at the current virtual time. Afterwards, the `notes` of kind "core" name
  * the core files, and those of kind "dump failed" report problems.
  * @tparam string id

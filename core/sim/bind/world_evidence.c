@@ -225,7 +225,7 @@ static const char *name_of_note(enum turn_note kind)
  *   "busy", "timer", "listens", "listens locally", "input", "disk failed", "daemon", "shut down",
  *   "reset", "core", "dump failed", "program", "wrote", "sought", "locked", "bytecode",
  *   "read back", "lost writes", "lost name" or "lost removal". The enum turn_note in
- *   core/turn/turn.h explains each kind and its text
+ *   core/sim/turn/turn.h explains each kind and its text
  * @treturn table array of `{text, time_us, log_bytes}`; `log_bytes` is the size of the node's log
  *   at that time */
 static int notes(lua_State *L)

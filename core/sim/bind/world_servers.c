@@ -14,7 +14,7 @@ static struct member *check_server(lua_State *L)
 /*** Sends a control command to the supervisor of a server. The command is not a network message, so
  * it is in neither the journal nor the fingerprint.
  * @tparam string id
- * @tparam string order the command as one line of JSON, see core/supervisor/main/orders.h */
+ * @tparam string order the command as one line of JSON, see core/sim/supervisor/main/orders.h */
 static int instruct(lua_State *L)
 {
   struct member *m = check_server(L);

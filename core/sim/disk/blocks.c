@@ -1,4 +1,4 @@
-#include "disk/blocks.h"
+#include "sim/disk/blocks.h"
 
 /* No two ranges overlap or touch. */
 struct range {

@@ -1,6 +1,6 @@
 /* blocks.h - a set of block numbers, kept as sorted ranges. A range includes `first`, but not `end`. */
-#ifndef HEARSAY_DISK_BLOCKS_H
-#define HEARSAY_DISK_BLOCKS_H
+#ifndef HEARSAY_SIM_DISK_BLOCKS_H
+#define HEARSAY_SIM_DISK_BLOCKS_H
 
 #include "base/bytes.h"
 

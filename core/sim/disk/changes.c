@@ -1,4 +1,4 @@
-#include "disk/changes.h"
+#include "sim/disk/changes.h"
 
 #include <stdlib.h>
 

@@ -1,8 +1,8 @@
-/* changes.h - the changes of a file that are not durable yet. Private to core/disk. */
-#ifndef HEARSAY_DISK_CHANGES_H
-#define HEARSAY_DISK_CHANGES_H
+/* changes.h - the changes of a file that are not durable yet. Private to core/sim/disk. */
+#ifndef HEARSAY_SIM_DISK_CHANGES_H
+#define HEARSAY_SIM_DISK_CHANGES_H
 
-#include "disk/host.h"
+#include "sim/disk/host.h"
 
 enum change_kind {
   CHANGE_WRITE,

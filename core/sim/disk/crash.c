@@ -1,8 +1,8 @@
 /* Do not change the order of the random draws: a command that a release has printed must reproduce
  * the same run in later releases. In this file, `is_chosen` means that a change survives. */
-#include "disk/crash.h"
+#include "sim/disk/crash.h"
 
-#include "disk/changes.h"
+#include "sim/disk/changes.h"
 
 enum { PAGE = VOLUME_PAGE };
 

@@ -7,11 +7,11 @@
  * page, which can produce every state that ext4 allows. Appended bytes read as zeros only after a
  * failed sync, or if `leaves_zeros` is set.
  */
-#ifndef HEARSAY_DISK_CRASH_H
-#define HEARSAY_DISK_CRASH_H
+#ifndef HEARSAY_SIM_DISK_CRASH_H
+#define HEARSAY_SIM_DISK_CRASH_H
 
 #include "base/rng.h"
-#include "disk/volume.h"
+#include "sim/disk/volume.h"
 
 struct crash_losses {
   size_t changes;    /* the number of calls that were undone, whether they changed bytes or names */

@@ -1,6 +1,6 @@
-#include "disk/damage.h"
+#include "sim/disk/damage.h"
 
-#include "disk/changes.h"
+#include "sim/disk/changes.h"
 
 enum { PAGE = VOLUME_PAGE };
 

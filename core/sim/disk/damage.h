@@ -5,11 +5,11 @@
  * damage, all changes become durable and the previous damage is repaired. A repair succeeds only if
  * the flipped byte, or the length of the truncated file, is still as the damage left it.
  */
-#ifndef HEARSAY_DISK_DAMAGE_H
-#define HEARSAY_DISK_DAMAGE_H
+#ifndef HEARSAY_SIM_DISK_DAMAGE_H
+#define HEARSAY_SIM_DISK_DAMAGE_H
 
-#include "disk/disk_rules.h"
-#include "disk/volume.h"
+#include "sim/disk/disk_rules.h"
+#include "sim/disk/volume.h"
 
 /* Damages a file that matches `pattern`, or undoes the last damage if the kind is DISK_REPAIR.
  * Returns the path of the changed file, or NULL if no file changed. After a change, the program

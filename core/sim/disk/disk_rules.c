@@ -1,4 +1,4 @@
-#include "disk/disk_rules.h"
+#include "sim/disk/disk_rules.h"
 
 enum { DIGITS = 2 };
 

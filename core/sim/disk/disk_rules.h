@@ -3,14 +3,14 @@
  *
  * The simulator decides on the faults (lua/sim/nemesis/disks.lua), and gives each node a list of
  * rules. An engine only classifies each call and looks it up in the rules. It reports every sync,
- * and every call whose outcome is not DISK_WORKS. tests/supervisor/native/disks_spec.lua runs the
+ * and every call whose outcome is not DISK_WORKS. tests/sim/supervisor/native/disks_spec.lua runs the
  * same cases on all engines.
  *
  * A rule consists of a digit for the enum disk_call, a digit for the enum disk_outcome, a file
  * pattern and a zero byte. A report has the same format, with the file's path as the pattern.
  */
-#ifndef HEARSAY_DISK_DISK_RULES_H
-#define HEARSAY_DISK_DISK_RULES_H
+#ifndef HEARSAY_SIM_DISK_DISK_RULES_H
+#define HEARSAY_SIM_DISK_DISK_RULES_H
 
 #include "base/bytes.h"
 
@@ -28,7 +28,7 @@ enum disk_outcome {
   DISK_WORKS,
   DISK_WATCHED, /* the call works and ends the turn, so that a fault can follow at once */
   DISK_FULL,    /* in a rule, the whole disk is full: a call that needs a block gets ENOSPC */
-  DISK_FAILS,   /* the call gets EIO. A write changes nothing; for a sync, see disk/volume.h */
+  DISK_FAILS,   /* the call gets EIO. A write changes nothing; for a sync, see sim/disk/volume.h */
   DISK_HANGS,   /* a sync blocks until its outcome changes, and then takes its usual time */
   DISK_OUTCOMES
 };
@@ -47,7 +47,7 @@ int disk_is_full(struct slice rules);
 int disk_set_rule(struct bytes *rules, enum disk_call call, enum disk_outcome outcome,
                   const char *pattern);
 
-/* See disk/damage.h. */
+/* See sim/disk/damage.h. */
 enum disk_damage_kind { DISK_FLIP_BIT, DISK_CUT_FILE, DISK_REPAIR };
 
 struct disk_damage {

@@ -1,4 +1,4 @@
-#include "disk/disk_trace.h"
+#include "sim/disk/disk_trace.h"
 
 #include <inttypes.h>
 

@@ -3,10 +3,10 @@
  *   CALL OUTCOME AT BYTES PATH \x1f NEW-PATH
  *
  * lua/sim/dump/disk_calls.lua reads this. */
-#ifndef HEARSAY_DISK_DISK_TRACE_H
-#define HEARSAY_DISK_DISK_TRACE_H
+#ifndef HEARSAY_SIM_DISK_DISK_TRACE_H
+#define HEARSAY_SIM_DISK_DISK_TRACE_H
 
-#include "disk/disk_rules.h"
+#include "sim/disk/disk_rules.h"
 
 #include <stdint.h>
 

@@ -1,10 +1,10 @@
 /* host.h - the state of a volume (volume.h), and the callbacks that its host provides. The host is
  * the code that stores the bytes and the names of the files. */
-#ifndef HEARSAY_DISK_HOST_H
-#define HEARSAY_DISK_HOST_H
+#ifndef HEARSAY_SIM_DISK_HOST_H
+#define HEARSAY_SIM_DISK_HOST_H
 
 #include "base/map.h"
-#include "disk/blocks.h"
+#include "sim/disk/blocks.h"
 
 enum { VOLUME_PAGE = 4096, VOLUME_AGES = 7 };
 

@@ -1,6 +1,6 @@
-#include "disk/volume.h"
+#include "sim/disk/volume.h"
 
-#include "disk/changes.h"
+#include "sim/disk/changes.h"
 
 enum {
   PAGE = VOLUME_PAGE,

@@ -1,6 +1,6 @@
 #include "sim/members/disk.h"
 
-#include "disk/damage.h"
+#include "sim/disk/damage.h"
 
 #include <stdlib.h>
 #include <string.h>

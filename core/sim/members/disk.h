@@ -1,12 +1,12 @@
 /* disk.h - the disk of a script's machine, which outlives the node. Its files are in memory, and a
- * volume (disk/volume.h) decides what is durable. */
+ * volume (sim/disk/volume.h) decides what is durable. */
 #ifndef HEARSAY_SIM_MEMBERS_DISK_H
 #define HEARSAY_SIM_MEMBERS_DISK_H
 
 #include "base/bytes.h"
-#include "disk/crash.h"
-#include "disk/disk_trace.h"
 #include "node/platform.h"
+#include "sim/disk/crash.h"
+#include "sim/disk/disk_trace.h"
 #include "sim/schedule.h"
 
 enum { DISK_NAME_BYTES = 255 };

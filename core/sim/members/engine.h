@@ -1,17 +1,17 @@
 /* engine.h - the child processes that run programs in virtual time: Node.js for WebAssembly
- * (lua/sim/engines/wasm), or the supervisor for a native program (core/supervisor).
+ * (lua/sim/engines/wasm), or the supervisor for a native program (core/sim/supervisor).
  *
  * Each simulator thread has one engine for each group of nodes that run the same program. The
  * engine has a worker for each node, which sleeps until the node's next turn. Engines and idle
- * workers are kept for the thread's next run. turn/turn.h describes the protocol. */
+ * workers are kept for the thread's next run. sim/turn/turn.h describes the protocol. */
 #ifndef HEARSAY_SIM_MEMBERS_ENGINE_H
 #define HEARSAY_SIM_MEMBERS_ENGINE_H
 
 #include "base/bytes.h"
 #include "base/error.h"
 #include "sim/member.h"
-#include "turn/ending.h"
-#include "turn/turn.h"
+#include "sim/turn/ending.h"
+#include "sim/turn/turn.h"
 
 struct worker; /* opaque */
 

@@ -1,14 +1,14 @@
 /* A member of the cluster whose program runs in virtual time, one turn at a time. In a turn, the
  * program handles its input and runs until it waits again. A worker of an engine runs the program
- * (engine.h), and turn/turn.h describes the protocol.
+ * (engine.h), and sim/turn/turn.h describes the protocol.
  *
  * A message or a timer begins a turn. We collect the turn's output at the same virtual instant,
  * after all other due events. So programs may run in parallel, and runs are still deterministic. */
 #include "base/hash.h"
 #include "sim/interrupt.h"
 #include "sim/members/engine.h"
+#include "sim/turn/turn.h"
 #include "sim/world.h"
-#include "turn/turn.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -4,7 +4,7 @@
 #include "wire/json_write.h"
 
 /* Writes a message to the journal, and truncates it if it is a long TCP segment of a server. The
- * cut falls within the segment's data, which is its last field (supervisor/net/segment.h). */
+ * cut falls within the segment's data, which is its last field (sim/supervisor/net/segment.h). */
 static void record_line(struct network *n, const struct endpoint *src, struct slice line)
 {
   const struct slice after_data = SLICE("\"}}"); /* the cut must come before this suffix */

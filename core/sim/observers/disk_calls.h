@@ -1,9 +1,9 @@
-/* disk_calls.h - counts the calls that a node's disk reports (disk/disk_rules.h), for each file. */
+/* disk_calls.h - counts the calls that a node's disk reports (sim/disk/disk_rules.h), for each file. */
 #ifndef HEARSAY_SIM_OBSERVERS_DISK_CALLS_H
 #define HEARSAY_SIM_OBSERVERS_DISK_CALLS_H
 
 #include "base/map.h"
-#include "disk/disk_rules.h"
+#include "sim/disk/disk_rules.h"
 
 struct disk_tally {
   struct disk_tally *next; /* tallies are listed in the order of their first call */

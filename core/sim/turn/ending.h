@@ -5,8 +5,8 @@
  * parse the error message. The codes are letters, because they are sent in the text of a note of
  * the turn protocol.
  */
-#ifndef HEARSAY_TURN_ENDING_H
-#define HEARSAY_TURN_ENDING_H
+#ifndef HEARSAY_SIM_TURN_ENDING_H
+#define HEARSAY_SIM_TURN_ENDING_H
 
 enum ending {
   ENDING_NONE = 0,

@@ -1,6 +1,6 @@
-#include "turn/turn.h"
+#include "sim/turn/turn.h"
 
-#include "turn/ending.h"
+#include "sim/turn/ending.h"
 
 #include <stddef.h>
 

@@ -1,5 +1,5 @@
 /* turn.h - the turn protocol, between the simulator and an engine that runs programs in virtual
- * time. The engines are lua/sim/engines/wasm and core/supervisor.
+ * time. The engines are lua/sim/engines/wasm and core/sim/supervisor.
  *
  * Each line on an engine's stdin names the two pipes of one more worker. A worker runs one node,
  * and writes one byte when it is ready. Then it answers each turn once its program waits. For
@@ -14,11 +14,11 @@
  *
  * If an engine cannot go on, it writes the reason as the first line of its stderr, and exits. If
  * the program is at fault, that line begins with TURN_CODE_FOLLOWS and an enum ending. */
-#ifndef HEARSAY_TURN_TURN_H
-#define HEARSAY_TURN_TURN_H
+#ifndef HEARSAY_SIM_TURN_TURN_H
+#define HEARSAY_SIM_TURN_TURN_H
 
 #include "base/bytes.h"
-#include "disk/disk_rules.h"
+#include "sim/disk/disk_rules.h"
 
 #include <stdint.h>
 

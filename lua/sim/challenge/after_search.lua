@@ -6,7 +6,7 @@ local challenge_runs = require "sim.options.challenge_runs"
 local challenges = require "sim.options.challenges"
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
-local grade = require "sim.grade"
+local grade = require "sim.challenge"
 local lists = require "sim.base.lists"
 local sources = require "sim.nemesis.sources"
 local sweep = require "sim.batch.sweep"
@@ -55,7 +55,7 @@ return function(task, line, range, tick)
     entry = { task = task_for(task, opts), bin = opts.given.bin, args = opts.args, flags = {} } }
   local function run(of, first, last)
     local attempts, problem = {}, nil
-    sweep.run({ task = "sim.grade.task", runs = { of }, seeds = last },
+    sweep.run({ task = "sim.challenge.task", runs = { of }, seeds = last },
       { first = first, count = last - first + 1, threads = range.threads,
         deadline = range.deadline, is_eager = true, keeps_ended = true },
       function(_, outcome)

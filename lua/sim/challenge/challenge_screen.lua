@@ -4,12 +4,12 @@
 
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
-local grade = require "sim.grade"
+local grade = require "sim.challenge"
 local interrupts = require "sim.base.interrupts"
 local lists = require "sim.base.lists"
 local load_error = require "sim.show.load_error"
 local marks = require "sim.verdict.marks"
-local show = require "sim.grade.show"
+local show = require "sim.challenge.show"
 local terminal = require "cli.terminal"
 
 ---@class sim.Screen: sim.Listener

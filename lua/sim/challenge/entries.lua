@@ -5,7 +5,7 @@ local environments = require "sim.program.environments"
 local escape = require "sim.base.escape"
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
-local grade = require "sim.grade"
+local grade = require "sim.challenge"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local origins = require "sim.program.find.origins"
@@ -13,7 +13,7 @@ local ours = require "cli.program"
 local program = require "sim.program"
 local reasons = require "sim.show.account.reasons"
 local search = require "sim.program.find.search"
-local test_lines = require "sim.grade.test_lines"
+local test_lines = require "sim.challenge.test_lines"
 
 local BAD_OPTIONS = failure.BAD_OPTIONS
 local NAMED = 3 -- the maximum number of guessed programs that a note names

@@ -1,12 +1,12 @@
 -- Grades a program on a challenge. This module describes the runs and combines their outcomes into
--- a grade, while sim.grade.rounds schedules the runs.
+-- a grade, while sim.challenge.rounds schedules the runs.
 
 local aggregate = require "sim.verdict.aggregate"
 local batch = require "sim.batch"
 local build = require "sim.program.build"
 local challenge_runs = require "sim.options.challenge_runs"
 local description = require "sim.options.description"
-local doubts = require "sim.grade.doubts"
+local doubts = require "sim.challenge.doubts"
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
@@ -167,7 +167,7 @@ end
 ---@return sim.Attempt[]
 function grade.run(runs, how)
   how = how or {}
-  return batch.run(runs, { task = "sim.grade.task", seeds = how.seeds, threads = how.threads })
+  return batch.run(runs, { task = "sim.challenge.task", seeds = how.seeds, threads = how.threads })
 end
 
 --- Returns how many seeds to run when the user has not given --seeds.

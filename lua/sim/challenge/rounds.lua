@@ -4,11 +4,11 @@
 
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
-local grade = require "sim.grade"
+local grade = require "sim.challenge"
 local interrupts = require "sim.base.interrupts"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
-local our_figures = require "sim.grade.our_figures"
+local our_figures = require "sim.challenge.our_figures"
 local printer = require "sim.options.printer"
 local progress = require "sim.base.progress"
 local sweep = require "sim.batch.sweep"
@@ -81,7 +81,7 @@ local function run(steps, wanted, deadline, count)
       local shown <close> = count.shown
       local range = { first = 1, count = #runs, threads = not is_virtual and 1 or wanted.threads,
         deadline = deadline, is_eager = true, keeps_ended = true, on_stall = wanted.on_stall }
-      local job = { task = "sim.grade.task", runs = runs, seeds = 1, data = has_fallen_back }
+      local job = { task = "sim.challenge.task", runs = runs, seeds = 1, data = has_fallen_back }
       sweep.run(job, range, function(place, outcome)
         shown:clear()
         for _, step in ipairs(takers[place]) do

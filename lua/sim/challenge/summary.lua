@@ -2,14 +2,14 @@
 
 local clone = require "sim.program.clone"
 local description = require "sim.options.description"
-local grade = require "sim.grade"
+local grade = require "sim.challenge"
 local item_lines = require "sim.show.item_lines"
 local lists = require "sim.base.lists"
 local next_step = require "sim.show.next_step"
 local pages = require "sim.show.page"
 local parser = require "sim.options.parser"
 local reasons = require "sim.show.account.reasons"
-local show = require "sim.grade.show"
+local show = require "sim.challenge.show"
 
 ---@class sim.Graded
 ---@field graded sim.Grade[]

@@ -9,7 +9,7 @@ local projects = require "sim.program.find.projects"
 local search = require "sim.program.find.search"
 local system = require "sim.base.system"
 local tree = require "sim.program.tree"
-local variables = require "sim.grade.variables"
+local variables = require "sim.challenge.variables"
 
 ---@alias sim.TestLine table<string, string> the options of a `maelstrom test` command, by long name
 

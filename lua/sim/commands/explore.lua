@@ -2,7 +2,7 @@
 -- parts are in lua/sim/explore, lua/sim/calibration and lua/sim/shrink.
 -- @module sim.commands.explore
 
-local after_search = require "sim.grade.after_search"
+local after_search = require "sim.challenge.after_search"
 local calibration = require "sim.calibration"
 local challenges = require "sim.options.challenges"
 local ci = require "sim.ci"

@@ -4,16 +4,16 @@ local assets = require "sim.base.assets"
 local busted = require "sim.program.busted"
 local challenges = require "sim.options.challenges"
 local escape = require "sim.base.escape"
-local examples = require "sim.starters.examples"
+local examples = require "sim.new.examples"
 local failure = require "sim.base.failure"
-local foreign = require "sim.starters.foreign"
+local foreign = require "sim.new.foreign"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local policies = require "hearsay.gossip.policies"
-local policy_starters = require "sim.starters.policies"
+local policy_starters = require "sim.new.policies"
 local program = require "cli.program"
 local sorted = require "hearsay.sorted"
-local starters = require "sim.starters"
+local starters = require "sim.new"
 local system = require "sim.base.system"
 
 local BAD_OPTIONS = failure.BAD_OPTIONS
@@ -191,7 +191,7 @@ local function set_up_editors(folder)
     end
   end
   if not system.exists(folder .. BUSTED_TYPES) then
-    create(folder .. BUSTED_TYPES, assert(assets.read("lua/sim/starters/templates/busted.txt")))
+    create(folder .. BUSTED_TYPES, assert(assets.read("lua/sim/new/templates/busted.txt")))
   end
   create(folder .. ".luarc.json", LUARC)
   return true

@@ -4,7 +4,7 @@
 local account_figures = require "sim.show.account.figures"
 local challenges = require "sim.options.challenges"
 local decide = require "sim.verdict.decide"
-local doubts = require "sim.grade.doubts"
+local doubts = require "sim.challenge.doubts"
 local extension = require "sim.base.extension"
 local fidelity = require "sim.diagnosis.fidelity"
 local finding = require "sim.verdict.finding"

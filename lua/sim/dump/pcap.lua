@@ -28,7 +28,7 @@ local FIN, SYN, RESET, PUSH, ACK = 1, 2, 4, 8, 16
 local FLAGS = { tcp_syn = SYN, tcp_accept = SYN | ACK, tcp_data = PUSH | ACK, tcp_fin = FIN | ACK,
   tcp_ack = ACK, tcp_probe = ACK, tcp_reset = RESET | ACK }
 local WINDOW_SCALE = "\1\3\3\10" -- a SYN option, so that no window appears to be full
-local NODES, CLIENTS = 0x7F010000, 0x7F020000 -- as in core/supervisor/net/hosts.c
+local NODES, CLIENTS = 0x7F010000, 0x7F020000 -- as in core/sim/supervisor/net/hosts.c
 local LATE_US = 100000
 
 ---@param bytes string

@@ -1,4 +1,4 @@
--- The engine of native programs in virtual time, which run under the supervisor (core/supervisor).
+-- The engine of native programs in virtual time, which run under the supervisor (core/sim/supervisor).
 
 local assets = require "sim.base.assets"
 local bundle = require "hearsay.bundle"

@@ -1,5 +1,5 @@
 --- Decides which disk calls fail or hang while disk faults are on. The engines only look up those
---- decisions (core/disk/disk_rules.h).
+--- decisions (core/sim/disk/disk_rules.h).
 ---
 --- A node may give up after a disk error or damaged data: a program exits, or a script raises an
 --- error. When the fault has ended, the damage is repaired and the node is restarted. A script that

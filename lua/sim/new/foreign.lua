@@ -6,7 +6,7 @@ local assets = require "sim.base.assets"
 local layout = require "cli.layout"
 local lists = require "sim.base.lists"
 local program = require "cli.program"
-local starters = require "sim.starters"
+local starters = require "sim.new"
 
 --- Describes the placeholder handler for one request type: its TODO text, and the fields of its
 --- reply as JSON. A stub with a `code` replies with that error instead.
@@ -69,7 +69,7 @@ STUBS["txn-list-append"] = STUBS["txn-rw-register"]
 ---@param name string
 ---@return string
 local function template(name)
-  return assert(assets.read("lua/sim/starters/templates/" .. name .. ".txt"))
+  return assert(assets.read("lua/sim/new/templates/" .. name .. ".txt"))
 end
 
 -- Formats the fields of a reply as source code, and concatenates them. `format` takes a field's

@@ -80,7 +80,7 @@ end
 ---@return string
 function policy_starters.policy(name)
   if not name then
-    return (assert(assets.read("lua/sim/starters/templates/policy.txt")))
+    return (assert(assets.read("lua/sim/new/templates/policy.txt")))
   end
   return (whole_source(name)
     :gsub("\n%-%- @module [^\n]*", ""):gsub("\nlocal old_names [^\n]*", "")

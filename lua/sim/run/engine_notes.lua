@@ -19,7 +19,7 @@ local LOG_BYTES, COLUMNS = 64 << 10, 200
 local STAYS_DOWN, LOOPS = "0", "2" -- see enum turn_sequel
 
 --- Converts the engine's note about a program's exit into an event. TURN_NOTE_EXIT in
---- core/turn/turn.h describes the format of the note.
+--- core/sim/turn/turn.h describes the format of the note.
 ---@param id string
 ---@param note {text: string, time_us: integer}
 ---@return sim.NodeEvent

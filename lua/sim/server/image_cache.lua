@@ -40,7 +40,7 @@ function image_cache.open(folder)
   return setmetatable({ folder = folder, max_bytes = MAX_BYTES, max_entries = MAX_ENTRIES }, Cache)
 end
 
----@param inputs string[] see TURN_NOTE_INPUT in core/turn/turn.h
+---@param inputs string[] see TURN_NOTE_INPUT in core/sim/turn/turn.h
 ---@return boolean
 local function are_unchanged(inputs)
   for _, input in ipairs(inputs) do

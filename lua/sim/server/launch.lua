@@ -114,7 +114,7 @@ local function encode(file, host)
 end
 
 --- Returns the fields that the supervisor reads from a node's init message (see
---- core/supervisor/main/orders.h). Raises a failure if the server file has an error.
+--- core/sim/supervisor/main/orders.h). Raises a failure if the server file has an error.
 ---@param file sim.ServerFile
 ---@param node table
 ---@param nodes table[] the node objects that the server file's functions receive

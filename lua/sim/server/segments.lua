@@ -1,4 +1,4 @@
---- Converts addresses and bytes to the supervisor's format; see core/supervisor/net/segment.h.
+--- Converts addresses and bytes to the supervisor's format; see core/sim/supervisor/net/segment.h.
 
 local segments = {}
 

@@ -251,7 +251,7 @@ function a_world:warning(id) end
 ---reports something that the program did. For example, a note of kind "refusal" with the text
 ---"called mkfifo" says that the engine refused that call.
 ---@param id string
----@param kind string the kind of note: "refusal", "survived", "unreachable", "exit", "crash", "busy", "timer", "listens", "listens locally", "input", "disk failed", "daemon", "shut down", "reset", "core", "dump failed", "program", "wrote", "sought", "locked", "bytecode", "read back", "lost writes", "lost name" or "lost removal". The enum turn_note in core/turn/turn.h explains each kind and its text
+---@param kind string the kind of note: "refusal", "survived", "unreachable", "exit", "crash", "busy", "timer", "listens", "listens locally", "input", "disk failed", "daemon", "shut down", "reset", "core", "dump failed", "program", "wrote", "sought", "locked", "bytecode", "read back", "lost writes", "lost name" or "lost removal". The enum turn_note in core/sim/turn/turn.h explains each kind and its text
 ---@return table # array of `{text, time_us, log_bytes}`; `log_bytes` is the size of the node's log at that time
 function a_world:notes(id, kind) end
 
@@ -513,7 +513,7 @@ function a_world:be_strict() end
 ---Sends a control command to the supervisor of a server. The command is not a network message, so
 ---it is in neither the journal nor the fingerprint.
 ---@param id string
----@param order string the command as one line of JSON, see core/supervisor/main/orders.h
+---@param order string the command as one line of JSON, see core/sim/supervisor/main/orders.h
 function a_world:instruct(id, order) end
 
 ---Treats a server as a client of the other servers. The network's latency, loss and duplication
@@ -594,7 +594,7 @@ function a_world:inspect() end
 
 ---Returns the calls to a node's disk since `inspect` was called.
 ---@param id string
----@return string # an entry for each call: its time, a space, the text that core/disk/disk_trace.h describes, and a zero byte
+---@return string # an entry for each call: its time, a space, the text that core/sim/disk/disk_trace.h describes, and a zero byte
 function a_world:disk_trace(id) end
 
 ---Returns the stack traces of a script's tasks, with their variables.
@@ -610,7 +610,7 @@ function a_world:stacks(id) end
 function a_world:describe(id) end
 
 ---Copies the files of a program that runs in virtual time into a real folder. For a native
----program it also writes core files; see core/supervisor/main/dump.h. Call it after the run, or
+---program it also writes core files; see core/sim/supervisor/main/dump.h. Call it after the run, or
 ---before any other event at the current virtual time. Afterwards, the `notes` of kind "core" name
 ---the core files, and those of kind "dump failed" report problems.
 ---@param id string

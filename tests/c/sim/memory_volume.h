@@ -1,8 +1,8 @@
-/* memory_volume.h - a host for disk/volume.h, with a few small files. Each has one possible name. */
+/* memory_volume.h - a host for sim/disk/volume.h, with a few small files. Each has one possible name. */
 #ifndef HEARSAY_TESTS_MEMORY_VOLUME_H
 #define HEARSAY_TESTS_MEMORY_VOLUME_H
 
-#include "disk/crash.h"
+#include "sim/disk/crash.h"
 
 enum { MEMORY_FILES = 3, MEMORY_FILE_BYTES = 8 * VOLUME_PAGE };
 

@@ -2,7 +2,7 @@
 #include "unit.h"
 
 #include "base/rng.h"
-#include "disk/blocks.h"
+#include "sim/disk/blocks.h"
 
 enum { BLOCKS = 40 };
 

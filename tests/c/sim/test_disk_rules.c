@@ -1,7 +1,7 @@
 /* The rules of a faulty disk, and the counts of its reports. */
 #include "unit.h"
 
-#include "disk/disk_rules.h"
+#include "sim/disk/disk_rules.h"
 #include "sim/observers/disk_calls.h"
 
 TEST(a_pattern_matches_the_last_names)

@@ -1,6 +1,6 @@
 #include "unit.h"
 
-#include "disk/disk_trace.h"
+#include "sim/disk/disk_trace.h"
 
 TEST(writes_a_call_as_one_string_with_its_paths_last)
 {

@@ -2,8 +2,8 @@
 #include "unit.h"
 
 #include "base/crc32c.h"
-#include "disk/changes.h"
 #include "recovery_fixture.h"
+#include "sim/disk/changes.h"
 
 #include <stdio.h>
 

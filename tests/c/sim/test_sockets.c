@@ -2,17 +2,17 @@
  * at the other end of each pair, and the peer n1, whose segments it writes by hand. */
 #include "unit.h"
 
-#include "supervisor/net/connection.h"
-#include "supervisor/net/datagrams.h"
-#include "supervisor/net/handshake.h"
-#include "supervisor/net/hosts.h"
-#include "supervisor/net/inflow.h"
-#include "supervisor/net/net.h"
-#include "supervisor/net/options.h"
-#include "supervisor/net/pair.h"
-#include "supervisor/net/ports.h"
-#include "supervisor/net/tcp.h"
-#include "supervisor/net/tcp_calls.h"
+#include "sim/supervisor/net/connection.h"
+#include "sim/supervisor/net/datagrams.h"
+#include "sim/supervisor/net/handshake.h"
+#include "sim/supervisor/net/hosts.h"
+#include "sim/supervisor/net/inflow.h"
+#include "sim/supervisor/net/net.h"
+#include "sim/supervisor/net/options.h"
+#include "sim/supervisor/net/pair.h"
+#include "sim/supervisor/net/ports.h"
+#include "sim/supervisor/net/tcp.h"
+#include "sim/supervisor/net/tcp_calls.h"
 
 #include <errno.h>
 #include <unistd.h>

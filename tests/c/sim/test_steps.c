@@ -1,4 +1,4 @@
-/* The recorder on one node. tests/sim/recording_spec.lua has it in whole runs. */
+/* The recorder on one node. tests/sim/runs/recording_spec.lua has it in whole runs. */
 #include "unit.h"
 
 #include "failing_alloc.h"

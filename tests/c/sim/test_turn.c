@@ -1,6 +1,6 @@
 #include "unit.h"
 
-#include "turn/turn.h"
+#include "sim/turn/turn.h"
 #include "wire/json_read.h"
 
 #include <stdio.h>

@@ -1,10 +1,10 @@
 /* What is durable, and what a power failure, a failed sync, a full disk or damage leaves. */
 #include "unit.h"
 
-#include "disk/crash.h"
-#include "disk/damage.h"
 #include "failing_alloc.h"
 #include "memory_volume.h"
+#include "sim/disk/crash.h"
+#include "sim/disk/damage.h"
 
 #include <stdio.h>
 #include <stdlib.h>

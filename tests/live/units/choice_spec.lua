@@ -1,4 +1,4 @@
-local worlds = dofile("tests/lua/live/world.lua")
+local worlds = dofile("tests/live/units/world.lua")
 
 describe("the choice of an id in live", function()
   local world, keeps_data, own, folder

@@ -1,4 +1,4 @@
-local worlds = dofile("tests/lua/live/world.lua")
+local worlds = dofile("tests/live/units/world.lua")
 
 describe("a claim of live", function()
   local world

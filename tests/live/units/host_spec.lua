@@ -1,5 +1,5 @@
 local json = require "hearsay.json"
-local worlds = dofile("tests/lua/live/world.lua")
+local worlds = dofile("tests/live/units/world.lua")
 
 describe("a host of live", function()
   local world, host, input

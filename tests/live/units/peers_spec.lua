@@ -1,4 +1,4 @@
-local worlds = dofile("tests/lua/live/world.lua")
+local worlds = dofile("tests/live/units/world.lua")
 
 describe("the peers of live", function()
   local world, peers, release, greetings

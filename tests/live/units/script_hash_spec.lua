@@ -1,4 +1,4 @@
-local worlds = dofile("tests/lua/live/world.lua")
+local worlds = dofile("tests/live/units/world.lua")
 
 describe("the hash of a script", function()
   local world = worlds.new()

@@ -1,5 +1,5 @@
 local json = require "hearsay.json"
-local worlds = dofile("tests/lua/live/world.lua")
+local worlds = dofile("tests/live/units/world.lua")
 
 describe("live status", function()
   -- Returns its output and exit status. A node without a release does not answer.

@@ -1,4 +1,4 @@
-local worlds = dofile("tests/lua/live/world.lua")
+local worlds = dofile("tests/live/units/world.lua")
 
 describe("the wait for NATS at the start", function()
   local function pauses_with(opts)

@@ -1,6 +1,6 @@
 -- Runs the modules of lua/live on a fake NATS server, clock and file system, without libnats.
 --
---     local world = dofile("tests/lua/live/world.lua").new()
+--     local world = dofile("tests/live/units/world.lua").new()
 --     local claim = world:claim()
 --
 -- A spec reads and sets the fields that `worlds.new` lists.

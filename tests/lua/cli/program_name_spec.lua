@@ -1,6 +1,6 @@
 -- Messages get the program's name from cli.program, and the node does without the simulator.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("the program's name", function()
   it("stands in no other module's strings", function()

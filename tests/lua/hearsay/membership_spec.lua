@@ -1,7 +1,7 @@
 -- #slow
 -- hearsay.membership: the views stay small, symmetric and connected, and gossip runs over them.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local testing = require "hearsay.testing"
 local topology = require "hearsay.topology"
 

@@ -1,4 +1,4 @@
--- What a node says about itself. tests/cli/node/describe_spec.lua has the signal.
+-- What a node says about itself. tests/node/describe_spec.lua has the signal.
 
 local testing = require "hearsay.testing"
 

@@ -3,7 +3,7 @@
 
 local lists = require "hearsay.internal.lists"
 local policies = require "hearsay.gossip.policies"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local testing = require "hearsay.testing"
 
 -- By name: code that defines `add` and `size`.

@@ -3,10 +3,10 @@
 
 local json = require "hearsay.json"
 local node_lab = dofile("tests/lua/hearsay/node_lab.lua")
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local sh = shell.open(teardown)
-local talk = dofile("tests/cli/talk.lua")(sh)
+local talk = dofile("tests/helpers/talk.lua")(sh)
 
 describe("a body", function()
   local VALUE = '{"empty":[],"list":[1,[],{"a":[null]}],"object":{}}'

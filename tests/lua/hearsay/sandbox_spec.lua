@@ -2,11 +2,11 @@
 
 local json = require "hearsay.json"
 local node_lab = dofile("tests/lua/hearsay/node_lab.lua")
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("a sandboxed script", function()
   local sh = shell.open(teardown)
-  local talk = dofile("tests/cli/talk.lua")(sh)
+  local talk = dofile("tests/helpers/talk.lua")(sh)
 
   -- Runs code in a handler, in the bench.
   local function bench(body)
@@ -140,7 +140,7 @@ end)
 
 describe("precompiled code", function()
   local sh = shell.open(teardown)
-  local talk = dofile("tests/cli/talk.lua")(sh)
+  local talk = dofile("tests/helpers/talk.lua")(sh)
   local chunk = string.dump(function() return "ran" end)
   local path = sh:write("chunk.lua", chunk)
 

@@ -1,8 +1,8 @@
 -- Users keep copies of what a release has shipped, so each module that those require must load.
 
 local policies = require "hearsay.gossip.policies"
-local releases = dofile("tests/compatibility/releases/release.lua")
-local shell = dofile("tests/cli/shell.lua")
+local releases = dofile("tests/project/compatibility/releases/release.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local testing = require "hearsay.testing"
 
 local SCRIPTS = "challenges '*.md' 'lua/sim/grade/*starters.lua' lua/sim/grade/templates "

@@ -2,7 +2,7 @@
 -- A dot in place of a colon, or the reverse, names the user's line and the fix.
 
 local node_lab = dofile("tests/lua/hearsay/node_lab.lua")
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local function policy(name, more)
   return ('require("hearsay.gossip").start { policy = %q, %s }'):format(name, more or "")

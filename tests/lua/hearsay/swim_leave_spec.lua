@@ -2,7 +2,7 @@
 -- hearsay.swim: nodes that leave, and their metadata.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local testing = require "hearsay.testing"
 
 describe("SWIM", function()

@@ -1,7 +1,7 @@
 -- #slow
 -- hearsay.swim and its workload: it finds crashes, spares the living, and heals.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local testing = require "hearsay.testing"
 
 local SWIM = "challenges/membership/swim.lua"

@@ -1,4 +1,4 @@
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local testing = require "hearsay.testing"
 
 local sh = shell.open(teardown)

@@ -121,7 +121,7 @@ describe("a message in a test", function()
 end)
 
 describe("a mistake of a node in a test", function()
-  local sh = dofile("tests/cli/shell.lua").open(teardown)
+  local sh = dofile("tests/helpers/shell.lua").open(teardown)
 
   local TEST = [[
     local nodes = require("hearsay.testing").start([=[local node = require "hearsay"
@@ -175,7 +175,7 @@ it("eventually names its arguments if it gets only a function", function()
 end)
 
 it("eventually notes that a failed assertion in its function ends the wait", function()
-  local sh = dofile("tests/cli/shell.lua").open(finally)
+  local sh = dofile("tests/helpers/shell.lua").open(finally)
   local spec = sh:write("early_spec.lua", [[it("fails", function()
     local nodes = require("hearsay.testing").start("challenges/broadcast_3b.lua", { nodes = 2 })
     nodes:eventually(1, function() assert.is_true(false) end)

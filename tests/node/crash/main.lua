@@ -10,7 +10,7 @@
 -- After a kill -9 the operating system still writes what it has taken. The bench simulates power
 -- failures, which lose or tear what was not synced.
 --
---     (trap '' PIPE; ./node --lua tests/crash/main.lua ROUNDS [SEED])
+--     (trap '' PIPE; ./node --lua tests/node/crash/main.lua ROUNDS [SEED])
 
 local json = require "hearsay.json"
 local randoms = require "hearsay.random"
@@ -27,7 +27,7 @@ local LIFE = 25 -- rounds on one folder, which then begins empty
 
 local rounds, seed = math.tointeger(tonumber(arg[1] or "")), tonumber(arg[2] or "1")
 if not rounds or rounds < 1 or not math.tointeger(seed) then
-  io.stderr:write("usage: ./node --lua tests/crash/main.lua ROUNDS [SEED]\n")
+  io.stderr:write("usage: ./node --lua tests/node/crash/main.lua ROUNDS [SEED]\n")
   os.exit(2)
 end
 
@@ -141,7 +141,7 @@ local function start(script, seconds, dead)
   local killer = seconds and ("(sleep %g; kill -9 $$; echo >%s) </dev/null >/dev/null 2>&1 &")
     :format(seconds, dead)
   return assert(io.popen(("%s exec ./node --data %s %s >%s 2>>%s/err"):format(killer or "", data,
-    "tests/crash/whole_polls.lua " .. script, out, folder), "w"))
+    "tests/node/crash/whole_polls.lua " .. script, out, folder), "w"))
 end
 
 -- One life of a node. Usually the test waits until it is ready, and first polls the unchecked keys.

@@ -2,10 +2,10 @@
 -- small tmpfs, with kills in between. No request may fail, and nothing acknowledged may be lost. It
 -- mounts the tmpfs in a mount namespace of its own, and skips where that is not permitted.
 --
---     (trap '' PIPE; ./node --lua tests/crash/small_disk.lua)
+--     (trap '' PIPE; ./node --lua tests/node/crash/small_disk.lua)
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local TIMES, KILLS = 100, 20
 local TEXT = ("x"):rep(4000)

@@ -4,9 +4,9 @@
 -- It writes a block of messages and then reads the replies, so queued output does not count as
 -- growth.
 --
---     (trap '' PIPE; ./node --lua tests/soak/main.lua MB)
+--     (trap '' PIPE; ./node --lua tests/node/soak/main.lua MB)
 
-local lines = dofile("tests/soak/lines.lua")
+local lines = dofile("tests/node/soak/lines.lua")
 
 local SLACK_KB = 256
 local BLOCK = 1000 -- messages
@@ -14,7 +14,7 @@ local NODES = { echo = "challenges/echo_1.lua", broadcast = "challenges/broadcas
 
 local megabytes = math.tointeger(tonumber(arg[1] or ""))
 if not megabytes or megabytes < 20 then
-  io.stderr:write("usage: ./node --lua tests/soak/main.lua MB, at least 20\n")
+  io.stderr:write("usage: ./node --lua tests/node/soak/main.lua MB, at least 20\n")
   os.exit(2)
 end
 

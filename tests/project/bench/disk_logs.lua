@@ -3,7 +3,7 @@
 -- one transaction of the baselines. The engines take turns, and each figure is a median.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local disk_logs = {}
 

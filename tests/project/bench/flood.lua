@@ -3,12 +3,12 @@
 
 local json = require "hearsay.json"
 local node_ids = require "sim.options.node_ids"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local topology = require "hearsay.topology"
 
 local flood = {}
 
-local FOLDER = "tests/bench/floods/"
+local FOLDER = "tests/project/bench/floods/"
 
 -- The command of each other simulator, or nil if it is not installed.
 local function others(bench)

@@ -3,7 +3,7 @@
 -- with the run, the bytes of the history, whichever grows more.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local growth = {}
 

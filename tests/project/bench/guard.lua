@@ -1,6 +1,6 @@
 -- The guard: how many instructions a message costs may not grow unseen. make bench-guard.
 --
---   ./node --lua tests/bench/guard.lua BUILD-FOLDER COMPILER [update]
+--   ./node --lua tests/project/bench/guard.lua BUILD-FOLDER COMPILER [update]
 --
 -- Instructions are counted by callgrind, with a fixed seed, as the difference between a long input
 -- and a short one: the same each time on one system, however busy it is. A simulated run is
@@ -15,7 +15,7 @@ package.path = arg[0]:gsub("[^/]*$", "?.lua;") .. package.path
 local inputs = require "inputs"
 local items = require "items"
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local TOLERANCE = 0.03
 local SHORT, LONG = 1000, 6000 -- messages
@@ -73,7 +73,7 @@ local function per_call(policy)
   local log = output(([[work=%s; rm -rf $work && mkdir $work && mkfifo $work/input &&
     exec <>$work/input && cat %s >$work/input &&
     LD_PRELOAD=%s valgrind --tool=callgrind --dump-before=clock --callgrind-out-file=$work/count \
-      ./node --seed 1 --data $work tests/bench/scripts/calls.lua %d %s 2>&1 >/dev/null]])
+      ./node --seed 1 --data $work tests/project/bench/scripts/calls.lua %d %s 2>&1 >/dev/null]])
     :format(work, input, still_clock, REPEATS, policy))
   assert(log:find("all are counted"), log)
   local calls = {}
@@ -104,7 +104,7 @@ local function judge(name, unit, counted, committed)
 end
 
 assert(os.execute("mkdir -p " .. folder))
-output(("%s -O2 -D_GNU_SOURCE -shared -fPIC -o %s tests/bench/still_clock.c")
+output(("%s -O2 -D_GNU_SOURCE -shared -fPIC -o %s tests/project/bench/still_clock.c")
   :format(compiler, still_clock))
 local figures, here = assert(json.decode(shell.read(FILE))), key()
 local mine = figures[here]

@@ -71,7 +71,7 @@ local first -- request
 function inputs.first_request(folder)
   if not first then
     local path = inputs.write(folder, "ask", 1, function() return '"type":"ask","key":1' end)
-    local command = "./node --seed 1 tests/bench/scripts/rpc.lua 2>&1 <" .. path
+    local command = "./node --seed 1 tests/project/bench/scripts/rpc.lua 2>&1 <" .. path
     local pipe <close> = assert(io.popen(command))
     first = math.tointeger(pipe:read("a"):match('"msg_id":(%d+)'))
   end

@@ -3,12 +3,12 @@
 --   name       as the table shows it
 --   input      the name of the file, and body(i), the text of its i-th message
 --   prepare    so many messages come first and are not measured, count then are
---   script     for ./node, with its arguments; plain: the same under tests/bench/plain
+--   script     for ./node, with its arguments; plain: the same under tests/project/bench/plain
 --   asks       whether it asks other nodes: the plain one is told where its numbers are to begin
 --   unit       of the figure: us a message, or a rate; each: so many of them a message is
 --   target     the aim, in times the baseline; least: in units
 --   fewer      a smaller count for a very slow baseline
---   guarded    its instructions are held to tests/bench/instructions.json
+--   guarded    its instructions are held to tests/project/bench/instructions.json
 
 local inputs = require "inputs"
 
@@ -29,7 +29,7 @@ return {
     count = 100000, script = "challenges/broadcast_3a.lua", guarded = true,
     plain = "broadcast.lua" },
   { name = "merge of 100 integers", input = "merge", body = inputs.merge, count = 10000,
-    script = "tests/bench/scripts/merge.lua", guarded = true, plain = "broadcast.lua", each = 100,
+    script = "tests/project/bench/scripts/merge.lua", guarded = true, plain = "broadcast.lua", each = 100,
     unit = "M integers/s", target = 2.5 },
   { name = "read of 1,000 values", input = "read1000", body = inputs.read(1000), prepare = 1000,
     count = 3000, script = "challenges/broadcast_3a.lua", plain = "broadcast.lua",
@@ -43,9 +43,9 @@ return {
     prepare = 2000, count = 3000, script = "challenges/kafka_5a.lua most=100", plain = "kafka.lua",
     target = 10 },
   { name = "rpc, question and answer", input = "rpc", body = inputs.rpc, count = 100000, each = 0.5,
-    script = "tests/bench/scripts/rpc.lua", guarded = true, plain = "rpc.lua", asks = true,
+    script = "tests/project/bench/scripts/rpc.lua", guarded = true, plain = "rpc.lua", asks = true,
     target = 2.5 },
   { name = "timers, a sleep", input = "timers", body = inputs.timers, prepare = 0, count = 1001,
-    each = 100000 / 1001, script = "tests/bench/scripts/timers.lua", plain = "timers.lua" },
+    each = 100000 / 1001, script = "tests/project/bench/scripts/timers.lua", plain = "timers.lua" },
 }
 

@@ -1,6 +1,6 @@
 -- The benchmarks: make bench.
 --
---   ./node --lua tests/bench/main.lua BUILD-FOLDER [TEXT]
+--   ./node --lua tests/project/bench/main.lua BUILD-FOLDER [TEXT]
 --
 -- Each figure stands beside that of its baseline in the same run; the ratio says how many times
 -- better ours is, and is what can be compared from machine to machine. With a text, only the
@@ -9,10 +9,10 @@
 package.path = arg[0]:gsub("[^/]*$", "?.lua;") .. package.path
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local build, only = arg[1] or error("expected the build folder", 0), arg[2]
-local bench = { build = build .. "/tests/bench", folder = build .. "/bench", results = {},
+local bench = { build = build .. "/tests/project/bench", folder = build .. "/bench", results = {},
   only = only }
 
 function bench.wants(name)

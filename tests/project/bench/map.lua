@@ -5,7 +5,7 @@ local json = require "hearsay.json"
 local map = require "hearsay.crdt.map"
 local map_delta = require "hearsay.crdt.map.delta"
 local sample = require "sample"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local testing = require "hearsay.testing"
 
 local ENTRIES, CHANGES, ROUNDS = 100000, 20000, 3
@@ -60,7 +60,7 @@ local function compare_merges(bench)
       ours[name][round] = seconds
     end
     if has_yjs then
-      local line = shell.output(("node tests/bench/map.js %d %d"):format(ENTRIES, CHANGES))
+      local line = shell.output(("node tests/project/bench/map.js %d %d"):format(ENTRIES, CHANGES))
       for name, seconds in pairs(assert(json.decode(line))) do
         theirs[name][round] = seconds
       end

@@ -1,5 +1,5 @@
 /* measure: runs a program as a node and says what it cost, as one line of JSON. The benchmarks
- * (tests/bench/main.lua) call it once for each program and round.
+ * (tests/project/bench/main.lua) call it once for each program and round.
  *
  *   measure feed INPUT PROGRAM ..      the whole input at once; the output goes to /dev/null
  *   measure pingpong INPUT PROGRAM ..  each line when the one before it has been answered

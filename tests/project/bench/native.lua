@@ -1,8 +1,8 @@
 -- Native programs in virtual time, beside the same run in real time: broadcast on 5 nodes for 10 s.
 
 local json = require "hearsay.json"
-local lab = dofile("tests/supervisor/native/lab.lua")
-local shell = dofile("tests/cli/shell.lua")
+local lab = dofile("tests/sim/supervisor/native/lab.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local native = {}
 
@@ -11,7 +11,7 @@ local native = {}
 local function start(bench, sh, language, time)
   local root = shell.quote(sh.root)
   local pipe = assert(io.popen(("cd %s && %s/%s/measure family - %s/node --lua "
-    .. "%s/tests/bench/native_run.lua %s %s"):format(sh.folder, root, bench.build, root, root, time,
+    .. "%s/tests/project/bench/native_run.lua %s %s"):format(sh.folder, root, bench.build, root, root, time,
     shell.quote(language.command))))
   return function()
     local run, cost = pipe:read("l", "l")
@@ -34,7 +34,7 @@ end
 
 function native.run(bench)
   local languages = {}
-  for _, language in ipairs(dofile("tests/supervisor/native/languages.lua")) do
+  for _, language in ipairs(dofile("tests/sim/supervisor/native/languages.lua")) do
     if bench.wants("native " .. language.name) and lab.can(language.has) and not lab.obstacle() then
       languages[#languages + 1] = language
     end

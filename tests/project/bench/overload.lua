@@ -1,7 +1,7 @@
 -- A node under more load than it can take: the scenarios of overload.py.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local overload = {}
 
@@ -12,7 +12,7 @@ local FIGURES = {
 }
 
 function overload.run(bench)
-  local command = "python3 tests/bench/overload.py --json --only %s ./node"
+  local command = "python3 tests/project/bench/overload.py --json --only %s ./node"
   local pattern = (bench.only or ""):gsub("%p", "\\%0")
   local pipe <close> = assert(io.popen(command:format(shell.quote(pattern))))
   for line in pipe:lines() do

@@ -10,7 +10,7 @@ local ROUNDS = 9
 local processes = {}
 
 local function programs(bench, item)
-  local plain = item.plain and "lua5.4 tests/bench/plain/" .. item.plain
+  local plain = item.plain and "lua5.4 tests/project/bench/plain/" .. item.plain
   if item.asks then
     plain = plain .. " " .. inputs.first_request(bench.folder)
   end

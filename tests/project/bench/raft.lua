@@ -3,7 +3,7 @@
 
 local json = require "hearsay.json"
 local lists = require "hearsay.internal.lists"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local raft = {}
 
@@ -13,7 +13,7 @@ local WITH_SERVERS = ('PATH="$PATH:%s/bin:%s/sbin"; '):format(UNPACKED, UNPACKED
 
 local function run(bench, mode, numbers)
   local folder = bench.folder .. "/raft"
-  local pipe = assert(io.popen(WITH_SERVERS .. ("rm -rf %s; node tests/bench/raft.js %s %s %s")
+  local pipe = assert(io.popen(WITH_SERVERS .. ("rm -rf %s; node tests/project/bench/raft.js %s %s %s")
     :format(folder, mode, folder, numbers)))
   local lines = shell.lines(pipe:read("a"))
   assert(pipe:close(), "raft.js has failed; the logs are in " .. folder)

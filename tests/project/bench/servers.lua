@@ -1,7 +1,7 @@
 -- Real servers in virtual time, beside the same cluster run natively on 127.0.0.1.
 
 local json = require "hearsay.json"
-local lab = dofile("tests/supervisor/native/lab.lua")
+local lab = dofile("tests/sim/supervisor/native/lab.lua")
 
 local servers = {}
 
@@ -11,9 +11,9 @@ local ENVIRONMENT = ('env PATH="$PATH:%s/bin" LD_LIBRARY_PATH="%s/lib/$(uname -m
   :format(UNPACKED, UNPACKED)
 
 local function compare(bench, name)
-  local virtual = ("./node --lua tests/bench/native_run.lua challenges/servers/%s.lua "
+  local virtual = ("./node --lua tests/project/bench/native_run.lua challenges/servers/%s.lua "
     .. "--time-limit %d --rate %d"):format(name, SECONDS, RATE)
-  local real = bench.measure("family", "-", ("%s %s tests/bench/servers_natively.py %s %d %d")
+  local real = bench.measure("family", "-", ("%s %s tests/project/bench/servers_natively.py %s %d %d")
     :format(ENVIRONMENT, lab.python, name, SECONDS, RATE))
   local pipe = assert(io.popen(("%s/measure family - %s"):format(bench.build, virtual)))
   local run, cost = pipe:read("l", "l")

@@ -5,7 +5,7 @@ local client = require "sim.run.client"
 local clusters = require "sim.run.cluster"
 local json = require "hearsay.json"
 local sample = require "sample"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local simulation = {}
 
@@ -93,7 +93,7 @@ end
 -- Failing runs of 3e with their pages, beside the same script when it passes.
 local function failures(bench)
   local function cost_of(parameter, status)
-    local command = ("./sim test tests/bench/scripts/whole_sets.lua %s --challenge 3e --store "
+    local command = ("./sim test tests/project/bench/scripts/whole_sets.lua %s --challenge 3e --store "
       .. "%s/store; test $? = %d"):format(parameter, bench.folder, status)
     return function()
       return bench.measure("feed", "/dev/null", "sh -c " .. shell.quote(command)).cpu_s * 1e3

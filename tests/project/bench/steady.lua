@@ -2,7 +2,7 @@
 -- grown. The kernel's figure is off by some dozens of pages either way, so it is the median of
 -- several.
 --
---   ./node --lua tests/bench/steady.lua BUILD-FOLDER
+--   ./node --lua tests/project/bench/steady.lua BUILD-FOLDER
 
 package.path = arg[0]:gsub("[^/]*$", "?.lua;") .. package.path
 
@@ -23,7 +23,7 @@ local SCRIPTS = {
 
 local function resident_kb(script, path, blocks)
   local feed = ("(for i in $(seq %d); do cat %s; done)"):format(blocks, path)
-  local command = ("%s | %s/tests/bench/measure feed /dev/stdin ./node %s 2>%s/steady.log")
+  local command = ("%s | %s/tests/project/bench/measure feed /dev/stdin ./node %s 2>%s/steady.log")
     :format(feed, build, script, folder)
   local pipe = assert(io.popen(command))
   local line = pipe:read("l")

@@ -2,11 +2,11 @@
 -- Every example of the API reference runs, on three nodes, and again after a restart. A comment
 -- that is only a number or a string is the value of its line. api_examples.lua has the rest.
 
-local cases = dofile("tests/docs/api_examples.lua")
-local isolation = dofile("tests/cli/isolation.lua")
+local cases = dofile("tests/project/docs/api_examples.lua")
+local isolation = dofile("tests/helpers/isolation.lua")
 local json = require "hearsay.json"
-local page = dofile("tests/docs/page.lua")
-local shell = dofile("tests/cli/shell.lua")
+local page = dofile("tests/project/docs/page.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local testing = require "hearsay.testing"
 
 -- The pages whose examples keep state. Each of those needs a case with `state`.

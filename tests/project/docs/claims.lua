@@ -1,7 +1,7 @@
 -- Looks up what a page of the documentation names: commands and their options, make targets, files,
 -- links and headings, Lua modules. claims.check(path, text) returns a list of what does not exist.
 
-local page = dofile("tests/docs/page.lua")
+local page = dofile("tests/project/docs/page.lua")
 
 local claims = {}
 

@@ -1,12 +1,12 @@
 -- #slow
 -- Every command, option, file and link that the docs name must exist.
 
-local claims = dofile("tests/docs/claims.lua")
+local claims = dofile("tests/project/docs/claims.lua")
 local commands = require "sim.commands"
-local isolation = dofile("tests/cli/isolation.lua")
+local isolation = dofile("tests/helpers/isolation.lua")
 local manual = require "sim.cli.manual"
-local reader = dofile("tests/docs/reader.lua")
-local shell = dofile("tests/cli/shell.lua")
+local reader = dofile("tests/project/docs/reader.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local PAGES = "find . -name '*.md' -not -path './build/*' -not -path './store/*' "
   .. "-not -path './vendor/local/*' -not -path '*/node_modules/*' | cut -c 3- | sort"
@@ -137,7 +137,7 @@ describe("make help", function()
       count = count + 1
     end
     assert.equal(25, count)
-    assert.matches("tests/soak/main.lua 7",
+    assert.matches("tests/node/soak/main.lua 7",
       shell.output("unset MAKEFLAGS MFLAGS MAKELEVEL; make -n soak MB=7 MAKE=true"), 1, true)
   end)
 end)

@@ -5,12 +5,12 @@
 -- in for the reader's programs, and hearsay for Maelstrom. A command that needs other machines or
 -- compilers, or never ends, only has its options read.
 
-local isolation = dofile("tests/cli/isolation.lua")
+local isolation = dofile("tests/helpers/isolation.lua")
 local lists = require "sim.base.lists"
 local manual = require "sim.cli.manual"
-local page = dofile("tests/docs/page.lua")
-local reader = dofile("tests/docs/reader.lua")
-local shell = dofile("tests/cli/shell.lua")
+local page = dofile("tests/project/docs/page.lua")
+local reader = dofile("tests/project/docs/reader.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local SOLUTION = "challenges/broadcast_3c.lua"
 local STAND_INS = { ["echo.rb"] = "challenges/echo_1.lua", ["mine.lua"] = SOLUTION,

@@ -12,8 +12,8 @@
 -- A page shows what its commands print, so a figure that changes makes the page wrong. With UPDATE
 -- set in the environment, its lines are replaced by those of the output that begin as they do.
 
-local reader = dofile("tests/docs/reader.lua")
-local shell = dofile("tests/cli/shell.lua")
+local reader = dofile("tests/project/docs/reader.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local page = {}
 

@@ -2,10 +2,10 @@
 -- The page on policies shows an edit under watch, which simulator_spec.lua cannot run.
 
 local changes = require "sim.show.changes"
-local isolation = dofile("tests/cli/isolation.lua")
+local isolation = dofile("tests/helpers/isolation.lua")
 local kinds = require "sim.base.kinds"
 local parser = require "sim.options.parser"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local watch = require "sim.commands.watch"
 
 local text = shell.read("lua/docs/policies.md")

@@ -2,9 +2,9 @@
 -- another executable than that of this build. The README and the pages for contributors are read
 -- in a clone.
 
-local isolation = dofile("tests/cli/isolation.lua")
+local isolation = dofile("tests/helpers/isolation.lua")
 local manual = require "sim.cli.manual"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local reader = {}
 
@@ -24,7 +24,7 @@ end
 
 -- The absolute path of the executable.
 function reader.executable()
-  local path = os.getenv("HEARSAY") or dofile("tests/cli/built.lua").executable
+  local path = os.getenv("HEARSAY") or dofile("tests/helpers/built.lua").executable
   return path:find("^/") and path or shell.output("pwd") .. "/" .. path
 end
 

@@ -2,9 +2,9 @@
 -- The README's script runs, and its commands print what it shows, in a terminal of 80 columns. What
 -- else it claims: claims_spec.lua.
 
-local isolation = dofile("tests/cli/isolation.lua")
-local page = dofile("tests/docs/page.lua")
-local shell = dofile("tests/cli/shell.lua")
+local isolation = dofile("tests/helpers/isolation.lua")
+local page = dofile("tests/project/docs/page.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("the README", function()
   if isolation.obstacle() then

@@ -5,10 +5,10 @@
 package.path = "scripts/?.lua;" .. package.path
 
 local comments = require "docs.comments"
-local describe_module = dofile("tests/docs/api.lua")
+local describe_module = dofile("tests/project/docs/api.lua")
 local files = require "docs.files"
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local function lines_of(command)
   return shell.lines(shell.output(command))
@@ -29,7 +29,7 @@ do
       names[#names + 1] = module.name
     end
   end
-  local text = table.concat(lines_of("./node tests/docs/api.lua " .. table.concat(names, " ")
+  local text = table.concat(lines_of("./node tests/project/docs/api.lua " .. table.concat(names, " ")
     .. " </dev/null"))
   for name, description in pairs(assert(json.decode(text))) do
     real[name] = description

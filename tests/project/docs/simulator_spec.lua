@@ -2,9 +2,9 @@
 -- The simulator's pages: the examples of each page in lua/docs print what it shows.
 
 local faults = require "sim.nemesis.faults"
-local isolation = dofile("tests/cli/isolation.lua")
-local page = dofile("tests/docs/page.lua")
-local shell = dofile("tests/cli/shell.lua")
+local isolation = dofile("tests/helpers/isolation.lua")
+local page = dofile("tests/project/docs/page.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 -- The specs of tests/live run these pages.
 local NEEDS_NATS = { ["lua/docs/real-machines.md"] = true, ["lua/docs/outside.md"] = true }

@@ -2,11 +2,11 @@
 
 local assets = require "sim.base.assets"
 local challenges = require "sim.options.challenges"
-local examples = require "sim.starters.examples"
+local examples = require "sim.new.examples"
 local policies = require "hearsay.gossip.policies"
-local policy_starters = require "sim.starters.policies"
-local shell = dofile("tests/cli/shell.lua")
-local starters = require "sim.starters"
+local policy_starters = require "sim.new.policies"
+local shell = dofile("tests/helpers/shell.lua")
+local starters = require "sim.new"
 
 local HELPERS = shell.read("lua/docs/policy-helpers.md") .. "\n## "
 

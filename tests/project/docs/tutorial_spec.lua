@@ -1,9 +1,9 @@
 -- #slow
 -- The tutorial's scripts are run, by its commands, and print what it shows.
 
-local isolation = dofile("tests/cli/isolation.lua")
-local page = dofile("tests/docs/page.lua")
-local shell = dofile("tests/cli/shell.lua")
+local isolation = dofile("tests/helpers/isolation.lua")
+local page = dofile("tests/project/docs/page.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("the tutorial", function()
   if isolation.obstacle() then

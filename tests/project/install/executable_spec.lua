@@ -1,9 +1,9 @@
 -- #slow
 -- The one executable, copied alone into an empty folder.
 
-local built = dofile("tests/cli/built.lua")
+local built = dofile("tests/helpers/built.lua")
 local commands = require "sim.commands"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("hearsay, alone in a folder,", function()
   local sh = shell.open(teardown)

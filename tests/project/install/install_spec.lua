@@ -2,15 +2,15 @@
 -- make install: one program, hearsay, that finds the library and the challenges from anywhere. And
 -- make uninstall.
 
-local built = dofile("tests/cli/built.lua")
-local preamble = dofile("tests/cli/preamble.lua")
-local shell = dofile("tests/cli/shell.lua")
+local built = dofile("tests/helpers/built.lua")
+local preamble = dofile("tests/helpers/preamble.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local quote = shell.quote
 
 describe("make install", function()
   local sh = shell.open(teardown)
-  local talk = dofile("tests/cli/talk.lua")(sh)
+  local talk = dofile("tests/helpers/talk.lua")(sh)
   local prefix = sh:path("a root/usr") -- with a space
   local home, hearsay = prefix .. "/lib/hearsay", quote(prefix .. "/bin/hearsay")
   local others = { "bin/node", "lib/hearsay/challenges/mine.lua", "share/man/man1/node.1" }

@@ -1,7 +1,7 @@
 -- #slow
 -- .ci/run, in a repository where make and the installers are stand-ins.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local MAKE = [[
 #!/bin/sh
@@ -52,12 +52,12 @@ describe(".ci/run", function()
     return run("grep -v '^-s' build/made | sort | xargs; : >build/made").out:match("[^\n]*")
   end
 
-  assert.equal(0, run(("git init -q . && mkdir -p .ci bin scripts/checkers && cp %s/.ci/run .ci")
+  assert.equal(0, run(("git init -q . && mkdir -p .ci bin scripts/lint && cp %s/.ci/run .ci")
     :format(shell.quote(sh.root))).status)
   sh:write(".gitignore", "build\n.out\n.err\n.status\n")
   sh:write("bin/make", MAKE)
   sh:write("scripts/deps", DEPS)
-  sh:write("scripts/checkers/install", "#!/bin/sh\n")
+  sh:write("scripts/lint/install", "#!/bin/sh\n")
   sh:write("scripts/isolated", '#!/bin/sh\nIS_ISOLATED=yes exec "$@"\n')
   run("chmod -R +x bin scripts")
 

@@ -2,7 +2,7 @@
 -- The advice of scripts/deps on a system without apt-get, followed with stand-ins for the package
 -- managers.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 -- Installs the files of each package that it knows. Busted brings its dependencies, but not lpeg.
 local MANAGER = [[

@@ -1,7 +1,7 @@
 -- #slow
 -- The environment that scripts/env gives to all tests.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("scripts/env", function()
   local sh = shell.open(teardown)

@@ -2,9 +2,9 @@
 -- scripts/isolated, and the tests that depend on it. Nothing here sends a packet to another address
 -- than those of the hosts that tests/live/hosts makes.
 
-local isolation = dofile("tests/cli/isolation.lua")
-local page = dofile("tests/docs/page.lua")
-local shell = dofile("tests/cli/shell.lua")
+local isolation = dofile("tests/helpers/isolation.lua")
+local page = dofile("tests/project/docs/page.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local INTERFACES = [[sed -n 's/^ *\([^ :]*\):.*/\1/p' /proc/self/net/dev | ]]
   .. "grep -vxE '(tunl|sit|gre|gretap|erspan|ip_vti|ip6_vti|ip6tnl|ip6gre)0'"
@@ -87,11 +87,11 @@ describe("in the namespace of the tests,", function()
   end)
 
   it("the manual's examples are skipped on a machine with a network, and fail in CI", function()
-    local command = "./node --lua scripts/busted.lua -o plainTerminal tests/docs/tutorial_spec.lua"
+    local command = "./node --lua scripts/busted.lua -o plainTerminal tests/project/docs/tutorial_spec.lua"
     assert.matches("0 successes / 0 failures / 0 errors / 2 pending.*scripts/isolated",
       on_machine(command).out)
     assert.equal(1, on_machine("HEARSAY_CI=1 " .. command).status)
-    local unguarded = sh:write("unguarded.lua", 'dofile("tests/docs/page.lua").run("README.md")')
+    local unguarded = sh:write("unguarded.lua", 'dofile("tests/project/docs/page.lua").run("README.md")')
     assert.matches("needs the network namespace", on_machine("./node --lua " .. unguarded).err)
   end)
 

@@ -1,13 +1,13 @@
 -- The checks that hold the layers of lua/sim and of core.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
-describe("scripts/lua-layers", function()
+describe("scripts/lint/lua-layers", function()
   local sh = shell.open(teardown)
   local here = { cwd = sh.folder }
 
   it("finds nothing in our code", function()
-    assert.equal("", sh:run("scripts/lua-layers").out)
+    assert.equal("", sh:run("scripts/lint/lua-layers").out)
   end)
 
   it("finds requires that point upward, old names and new folders", function()
@@ -23,7 +23,7 @@ describe("scripts/lua-layers", function()
       "lua/sim/base/a.lua:1: sim.base must not require sim.run, which is above it",
       "lua/sim/extra/c.lua: lua/sim/extra is not in the list of layers",
       "lua/sim/run/b.lua:2: sim.lists is not a layer; is it an old name?",
-    }, shell.lines(sh:run(shell.quote(sh.root) .. "/scripts/lua-layers", here).out))
+    }, shell.lines(sh:run(shell.quote(sh.root) .. "/scripts/lint/lua-layers", here).out))
   end)
 end)
 
@@ -47,7 +47,7 @@ describe("the check of layers", function()
       expected[line] = ("lua/hearsay/a.lua:%d: lua/hearsay must not require the simulator")
         :format(line)
     end
-    assert.same(expected, shell.lines(sh:run("scripts/lua-layers", here).out))
+    assert.same(expected, shell.lines(sh:run("scripts/lint/lua-layers", here).out))
   end)
 
   it("refuses each way in which the host could include it", function()
@@ -60,6 +60,6 @@ describe("the check of layers", function()
       "core/main/host.c:4: includes sim/world.h: the host must not use core/sim/world",
       "core/store/a.c:2: includes sim/world.h: core/store must not use core/sim",
       "core/store/a.c:3: includes ../sim/world.h: write its path from core, as layer/file.h",
-    }, shell.lines(sh:run("scripts/layers build", here).out))
+    }, shell.lines(sh:run("scripts/lint/layers build", here).out))
   end)
 end)

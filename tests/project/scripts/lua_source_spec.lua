@@ -1,7 +1,7 @@
 -- #slow
 -- How the build finds its Lua: scripts/libs and scripts/lua-source.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("the build", function()
   local sh = shell.open(teardown)

@@ -1,8 +1,8 @@
 -- Every executable script starts on Linux and on macOS, which split a #! line differently.
 
-local built = dofile("tests/cli/built.lua")
-local preamble = dofile("tests/cli/preamble.lua")
-local shell = dofile("tests/cli/shell.lua")
+local built = dofile("tests/helpers/built.lua")
+local preamble = dofile("tests/helpers/preamble.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local quote = shell.quote
 
@@ -44,14 +44,14 @@ describe("under both ways of splitting a #! line", function()
     sh:run(("mkdir -p old/challenges && ln -s %s/node old"):format(sh.root), { cwd = sh.folder })
     local copy = sh:write("old/challenges/copy.lua",
       [[#!/usr/bin/env -S sh -c 'exec "${0%/*}/../node" "$0" "$@"']] .. "\n" .. code)
-    local talk = dofile("tests/cli/talk.lua")(sh)
+    local talk = dofile("tests/helpers/talk.lua")(sh)
     assert.matches("init_ok", talk.raw(preamble.commands(copy)[1], { talk.init() }).out)
   end)
 
   it("every executable file and template gets the same command", function()
     local paths = executables("challenges lua scripts tests")
-    table.insert(paths, "lua/sim/starters/templates/js.txt")
-    table.insert(paths, "lua/sim/starters/templates/python.txt")
+    table.insert(paths, "lua/sim/new/templates/js.txt")
+    table.insert(paths, "lua/sim/new/templates/python.txt")
     for _, path in ipairs(paths) do
       local commands = preamble.commands(path)
       assert.equal(commands[1], commands[2])

@@ -1,6 +1,6 @@
 -- scripts/test, with stand-ins for test programs.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("scripts/test", function()
   local sh = shell.open(teardown)

@@ -2,11 +2,11 @@
 -- The bugs of `make test-planted-bugs` still fit the code, and explore finds a sample of them.
 
 local json = require "hearsay.json"
-local plant = dofile("tests/findings/planted/plant.lua")
-local shell = dofile("tests/cli/shell.lua")
+local plant = dofile("tests/sim/findings/planted/plant.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("a planted bug", function()
-  local bugs = dofile("tests/findings/planted/bugs.lua")
+  local bugs = dofile("tests/sim/findings/planted/bugs.lua")
 
   for _, bug in ipairs(bugs) do
     it("fits the code: " .. bug.name, function()

@@ -4,7 +4,7 @@
 const fs = require("fs");
 const path = require("path");
 
-const root = path.resolve(__dirname, "../..");
+const root = path.resolve(__dirname, "../../..");
 const read = (name, encoding = "utf8") => fs.readFileSync(path.join(root, name), encoding);
 const files = (folder) => fs.readdirSync(path.join(root, folder), { withFileTypes: true })
   .flatMap((entry) => entry.isDirectory() ? files(`${folder}/${entry.name}`)

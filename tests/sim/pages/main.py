@@ -1,4 +1,4 @@
-"""Looks at the pages in a headless Chromium: tests/page/main.py [TEXT]
+"""Looks at the pages in a headless Chromium: tests/sim/pages/main.py [TEXT]
 
 Runs each *_test.py in this folder, or those tests with the text in their names. FILES in the
 environment names other files. The last line is "N passed, M failed", as with all tests of the project.

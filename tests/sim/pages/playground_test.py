@@ -104,7 +104,7 @@ class PlaygroundTest(PageCase):
         self.fail("no Tab comes to " + selector)
 
     def test_runs_are_the_same_as_those_of_sim(self):
-        done = subprocess.run(["node", "tests/page/bench.js", json.dumps(RUNS)], cwd=ROOT,
+        done = subprocess.run(["node", "tests/sim/pages/bench.js", json.dumps(RUNS)], cwd=ROOT,
                               stdout=subprocess.PIPE, check=True)
         self.assertEqual([fingerprint(*run) for run in RUNS], json.loads(done.stdout))
 

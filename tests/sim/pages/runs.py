@@ -7,10 +7,10 @@ import subprocess
 import tempfile
 from pathlib import Path
 
-ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+ROOT = os.path.realpath(os.path.join(os.path.dirname(__file__), "../../.."))
 THREE_E = ["-w", "broadcast", "--bin", "./node challenges/broadcast_3e.lua", "--node-count", "25",
            "--rate", "100", "--time-limit", "20", "--latency", "100"]
-TICKETS = ["--bin", "tests/page/tickets.lua", "--node-count", "3", "--rate", "10", "--latency", "10",
+TICKETS = ["--bin", "tests/sim/pages/tickets.lua", "--node-count", "3", "--rate", "10", "--latency", "10",
            "--time-limit", "10", "--faults", "kill:n0@3.3-6"]
 COMMANDS = {
     "calm": THREE_E,
@@ -19,9 +19,9 @@ COMMANDS = {
                "--time-limit", "2"],
     "over": ["challenges/broadcast_3d.lua", "topology=tree4", "--challenge", "3d"],
     "ring": ["challenges/broadcast_3e.lua", "topology=ring", "--challenge", "3e", "--seed", "1"],
-    "disconnected": ["tests/page/disconnected.lua", "--challenge", "3e", "--time-limit", "3"],
+    "disconnected": ["tests/sim/pages/disconnected.lua", "--challenge", "3e", "--time-limit", "3"],
     "encoded": ["tests/sim/costly/codec.lua", "codec=ranges", "--challenge", "3d", "--time-limit", "3"],
-    "unstarted": ["tests/page/fails_init.lua", "-w", "broadcast"],
+    "unstarted": ["tests/sim/pages/fails_init.lua", "-w", "broadcast"],
     "long": ["challenges/broadcast_3b.lua", "--time-limit", "1",
              "--load", '[[0.1,0,"broadcast",123456789012]]'],
     "lossy": ["--bin", "challenges/broadcast_3b.lua", "--rate", "20", "--time-limit", "20",
@@ -34,7 +34,7 @@ COMMANDS = {
     "register": ["-w", "lin-kv", "--bin", "challenges/variants/lin_kv_service.lua", "--time-limit",
                  "10"],
     "echo": ["--bin", "challenges/echo_1.lua", "--node-count", "1", "--time-limit", "2"],
-    "talks": ["--bin", "tests/page/talks.lua", "--time-limit", "3"],
+    "talks": ["--bin", "tests/sim/pages/talks.lua", "--time-limit", "3"],
     "short": ["--bin", "challenges/broadcast_3c.lua", "--rate", "20", "--time-limit", "3"],
     "digests": ["--bin", "challenges/variants/broadcast_anti_entropy.lua", "--node-count", "9",
                 "--rate", "50", "--time-limit", "8", "--latency", "50"],
@@ -59,15 +59,15 @@ COMMANDS = {
               '[1.7,1,"write",{"key":1,"value":3}],[1.8,2,"read",{"key":1}]]',
               "--faults", "delay=accept:n1/n2@1.603-1.704,drop=prepare:n1/n2@1.7-1.702,"
               "drop=accept:n1/n0@1.703-1.705,drop=prepare:n2/n1@1.8-1.802"],
-    "roles": ["tests/supervisor/native/programs/jobs.lua", "--time-limit", "1",
+    "roles": ["tests/sim/supervisor/native/programs/jobs.lua", "--time-limit", "1",
               "--load", '[[0.1,0,"add",7]]'],
     "members": ["--bin", "challenges/membership/swim.lua", "--node-count", "5", "--time-limit", "30",
                 "--faults", "partition:n0+n1@2-12,crash:n2@20-21"],
     "counter": ["-w", "g-counter", "--bin", "tests/sim/broken/counter_fire_and_forget.lua",
                 "--node-count", "3", "--time-limit", "5", "--faults", "partition:n0@1-4"],
-    "tickets": TICKETS + ["-w", "tests/page/tickets_workload.lua"],
-    "named": TICKETS + ["-w", "tests/page/tickets_named.lua"],
-    "wide": TICKETS + ["-w", "tests/page/tickets_wide.lua"],
+    "tickets": TICKETS + ["-w", "tests/sim/pages/tickets_workload.lua"],
+    "named": TICKETS + ["-w", "tests/sim/pages/tickets_named.lua"],
+    "wide": TICKETS + ["-w", "tests/sim/pages/tickets_wide.lua"],
     "twins": ["--bin", "challenges/echo_1.lua", "--node-count", "1", "--time-limit", "3",
               "--load", '[[2,0,"echo","a"],[2,0,"echo","b"]]'],
     "hidden": ["-w", "g-set", "--bin", "tests/sim/programs/map_set.lua", "--node-count", "3",
@@ -122,7 +122,7 @@ def index(name):
 
 def of_maelstrom():
     """The path of the page of a run in Maelstrom's format."""
-    folder = shutil.copytree(os.path.join(ROOT, "tests/page/maelstrom"),
+    folder = shutil.copytree(os.path.join(ROOT, "tests/sim/pages/maelstrom"),
                              os.path.join(_folder, "maelstrom"))
     subprocess.run(["./sim", "report", folder], cwd=ROOT, capture_output=True, check=True)
     return os.path.join(folder, "report.html")

@@ -1,14 +1,14 @@
 -- Runs every challenge and every solution of the atlas with ./sim and with the playground's build,
 -- and compares the fingerprints: three seeds, calm and with partitions. Needs make playground.
 --
---     ./node --lua tests/page/same.lua [TEXT]    only scripts with the text in their commands
+--     ./node --lua tests/sim/pages/same.lua [TEXT]    only scripts with the text in their commands
 
 local batch = require "sim.batch"
 local challenges = require "sim.options.challenges"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local options = require "sim.options"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local SEEDS, CONDITIONS = 3, { "", " --nemesis partition" }
 local EDITED = "build/playground/edited.lua"
@@ -24,7 +24,7 @@ local function words_of(text)
 end
 
 local function fingerprints(tests)
-  local pipe <close> = assert(io.popen("node tests/page/bench.js '" .. json.encode(tests) .. "'"))
+  local pipe <close> = assert(io.popen("node tests/sim/pages/bench.js '" .. json.encode(tests) .. "'"))
   return assert(json.decode(pipe:read("a")))
 end
 

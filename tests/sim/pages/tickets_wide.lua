@@ -2,7 +2,7 @@
 local WHO = "\u{202e}" .. ("W"):rep(200)
 
 return {
-  operations = dofile("tests/page/tickets_named.lua").operations,
+  operations = dofile("tests/sim/pages/tickets_named.lua").operations,
   generator = function() return function() return "take", { who = WHO } end end,
   check = function(history) return { ["valid?"] = false, witness = history } end,
 }

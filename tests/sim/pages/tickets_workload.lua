@@ -1,5 +1,5 @@
 -- As tickets_named.lua, but the checker names no operation.
-local named = dofile("tests/page/tickets_named.lua")
+local named = dofile("tests/sim/pages/tickets_named.lua")
 
 return { operations = named.operations, generator = named.generator, check = function(history)
   local result = named.check(history)

@@ -1,6 +1,6 @@
 -- A node that reveals every way in which a script can observe memory addresses: the order of
 -- pairs() over tables and functions as keys, addresses as text, and the timing of the collector.
--- For tests/sim/addresses_spec.lua and tests/sim/twice.lua.
+-- For tests/sim/runs/addresses_spec.lua and tests/sim/runs/twice.lua.
 
 local node = require "hearsay"
 local seen = require "hearsay.seen"

@@ -1,12 +1,12 @@
 -- #slow
 -- A node's memory addresses are the same in every run of a seed, as far as a script can tell.
--- tests/sim/addresses.lua reveals them; make test-determinism also tries another compiler.
+-- tests/sim/runs/addresses.lua reveals them; make test-determinism also tries another compiler.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
-local SCRIPT = "tests/sim/addresses.lua"
+local SCRIPT = "tests/sim/runs/addresses.lua"
 local OPTIONS = "-w echo --bin " .. SCRIPT .. " --node-count 3 "
 
 -- With these sanitizers all memory is malloc's: see core/base/arena.h.

@@ -3,7 +3,7 @@
 
 local changes = require "sim.show.changes"
 local policies = require "hearsay.gossip.policies"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local sorted = require "hearsay.sorted"
 local testing = require "hearsay.testing"
 local topology = require "hearsay.topology"

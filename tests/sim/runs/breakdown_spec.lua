@@ -1,10 +1,10 @@
 -- #slow
 -- Where the time and the messages of a broadcast go, for programs whose mistakes are known.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local breakdown = require "sim.show.breakdown"
 local lists = require "sim.base.lists"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local CHALLENGE = "-w broadcast --node-count 25 --rate 100 --time-limit 20 --latency 100 --seed 1"
 local SHORT = "-w broadcast --node-count 25 --rate 30 --time-limit 4 --latency 100 --seed 1"

@@ -1,7 +1,7 @@
 -- #slow
 -- Properties of the two breakdowns that hold for any program, under any faults.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local breakdown = require "sim.show.breakdown"
 local format = require "sim.base.format"
 local json = require "hearsay.json"

@@ -1,7 +1,7 @@
 -- #full
 -- The bench finds the bug of each broken kafka node, and passes correct ones.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 
 local SEEDS = 20
 

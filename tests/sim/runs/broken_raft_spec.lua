@@ -4,8 +4,8 @@
 -- only when faults hit an election at the right moment, so the spec plays these scenarios step by
 -- step. Only latencies and time-outs are random.
 
-local bench = dofile("tests/sim/bench.lua")
-local shell = dofile("tests/cli/shell.lua")
+local bench = dofile("tests/helpers/bench.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local testing = require "hearsay.testing"
 
 local SEEDS = 30

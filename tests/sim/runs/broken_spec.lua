@@ -2,7 +2,7 @@
 -- The bench finds and explains the bug of each broken node within a few seeds, and passes correct
 -- nodes.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 
 local SEEDS = 20
 

@@ -2,7 +2,7 @@
 -- Each of these nodes breaks a consistency model. The bench finds that within a few seeds, and
 -- passes the node under the models that it keeps. It also passes correct nodes.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 
 local SEEDS = 20
 local FEW = 5 -- seeds with which a broken node keeps what it keeps

@@ -1,8 +1,8 @@
 -- Late replies, nodes that answer no client and ignored failures of a cas are named, but only where
--- the run proves them. tests/screens has the screens.
+-- the run proves them. tests/sim/screens has the screens.
 
 local accounts = require "sim.show.account"
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local lists = require "sim.base.lists"
 local verdicts = require "sim.show.verdict"
 

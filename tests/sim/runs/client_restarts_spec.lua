@@ -1,8 +1,8 @@
 -- The kafka workload restarts clients on purpose. No output presents that as a failure.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local lists = require "sim.base.lists"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local story = require "sim.show.story"
 
 describe("the planned restart of a client", function()

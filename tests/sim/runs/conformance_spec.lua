@@ -3,7 +3,7 @@
 -- them. They run side by side, in real time. The programs are in tests/sim/programs.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local VALID, INVALID, UNKNOWN = 0, 1, 2
 local CRASH = INVALID -- Maelstrom gives no verdict here, and exits with 255
@@ -104,7 +104,7 @@ end)
 describe("a history gets the verdict of Maelstrom's checker:", function()
   local workloads = require "sim.workloads"
   local by_workload = {}
-  for line in io.lines("tests/sim/histories.jsonl") do
+  for line in io.lines("tests/sim/runs/histories.jsonl") do
     local case = assert(json.decode(line))
     by_workload[case.workload] = by_workload[case.workload] or {}
     table.insert(by_workload[case.workload], case)

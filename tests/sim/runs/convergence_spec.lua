@@ -1,7 +1,7 @@
 -- #slow
 -- --converge catches nodes that only seem to replicate.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 
 local THREE = "--node-count 3 --concurrency 2n --rate 100 --time-limit 5 --latency 20"
 local REGISTERS = "-w txn-rw-register --consistency-models read-committed "

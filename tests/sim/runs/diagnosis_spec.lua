@@ -1,9 +1,9 @@
 -- #full
 -- A node that does not answer is told why, with the evidence.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local verdicts = require "sim.show.verdict"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local sorted = require "hearsay.sorted"
 
 local function said(run)

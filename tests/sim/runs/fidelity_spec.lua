@@ -1,9 +1,9 @@
 -- A run says so if it is not about the user's script as real nodes would run it.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local finding = require "sim.verdict.finding"
 local old_programs = require "sim.diagnosis.old_programs"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local sh = shell.open(teardown)
 
@@ -180,7 +180,7 @@ describe("an old parameter #slow", function()
   end)
 
   it("passes with the scripts of each release that the clone has", function()
-    for commit in shell.read("tests/compatibility/releases/list"):gmatch("\n(%x+)") do
+    for commit in shell.read("tests/project/compatibility/releases/list"):gmatch("\n(%x+)") do
       for _, file in ipairs({ "broadcast_3c.lua", "kafka_5c.lua" }) do
         local ran = sh:run(("git show %s:challenges/%s"):format(commit, file))
         local is_shipped, hash = old_programs.is_shipped(file, ran.out)
@@ -205,8 +205,8 @@ describe("a note names #slow", function()
   it("a file that the graph reads by a relative path", function()
     assert.matches("reads LICENSE by a relative path",
       notes(with_file(ring_with('io.open("LICENSE"):close() and 1'))))
-    assert.matches("reads ./tests/cli/shell.lua",
-      notes(with_file(ring_with('require("tests.cli.shell") and 1'))))
+    assert.matches("reads ./tests/helpers/shell.lua",
+      notes(with_file(ring_with('require("tests.helpers.shell") and 1'))))
   end)
 
   it("a graph file that is too slow to compare at its size", function()

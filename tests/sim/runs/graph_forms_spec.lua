@@ -2,10 +2,10 @@
 -- Each form of a script's graph has the same links in each host: under ./sim, in a spec, and as a
 -- process that starts in another folder, as Maelstrom starts it.
 
-local bench = dofile("tests/sim/bench.lua")
-local isolation = dofile("tests/cli/isolation.lua")
+local bench = dofile("tests/helpers/bench.lua")
+local isolation = dofile("tests/helpers/isolation.lua")
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local sorted = require "hearsay.sorted"
 local testing = require "hearsay.testing"
 local topology = require "hearsay.topology"

@@ -1,6 +1,6 @@
 -- Runs of workload kafka as a whole: how they go on and how they end.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 
 -- The final operations of each worker.
 local function finals(history)

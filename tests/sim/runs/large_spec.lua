@@ -1,7 +1,7 @@
 -- #slow
 -- Large clusters share their ids and topology, and long runs share their reads. Neither shows.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local cluster = require "sim.run.cluster"
 local json = require "hearsay.json"
 local layout = require "sim.options.layout"

@@ -1,6 +1,6 @@
 -- The screen names a full link, and a policy that loses values by design.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local data = require "sim.report.data"
 local json = require "hearsay.json"
 local verdicts = require "sim.show.verdict"

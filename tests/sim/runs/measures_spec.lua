@@ -1,9 +1,9 @@
 -- #slow
 -- Measures of nodes, of a census and of a checker, and the faults that a workload is told.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local ECHO = [[
 node.on("echo", function(msg) return { type = "echo_ok", echo = msg.body.echo } end)

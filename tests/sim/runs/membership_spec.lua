@@ -1,8 +1,8 @@
 -- #full
 -- The workload membership: it tells the mistakes of failure detectors apart, and measures healing.
 
-local bench = dofile("tests/sim/bench.lua")
-local shell = dofile("tests/cli/shell.lua")
+local bench = dofile("tests/helpers/bench.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local sorted = require "hearsay.sorted"
 
 local HEARTBEATS = "tests/sim/broken/membership_heartbeats.lua"

@@ -1,9 +1,9 @@
 -- #slow
 -- Mixed clusters: which nodes run what, and the figures of each group.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local TELLER = "tests/sim/programs/teller.lua"
 local SHORT = " --rate 10 --time-limit 2 --latency 10 "

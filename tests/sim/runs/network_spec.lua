@@ -1,7 +1,7 @@
 -- #slow
 -- Networks with regions, bandwidth and loss, and the faults that change who takes part.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local json = require "hearsay.json"
 local network = require "sim.network"
 local failure = require "sim.base.failure"

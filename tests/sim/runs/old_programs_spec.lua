@@ -3,7 +3,7 @@
 -- test-compatibility` runs the release's own files; this spec covers what its documentation says
 -- beyond them.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local testing = require "hearsay.testing"
 
 local WORKLOAD = [[

@@ -1,7 +1,7 @@
 -- #slow
 -- Bugs that Maelstrom's load or checker misses, beside correct nodes that look similar.
 
-local desk = dofile("tests/findings/verdicts/workspace.lua")
+local desk = dofile("tests/sim/findings/verdicts/workspace.lua")
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 

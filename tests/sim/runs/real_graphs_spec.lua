@@ -4,7 +4,7 @@
 
 local lists = require "sim.base.lists"
 local policies = require "hearsay.gossip.policies"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local testing = require "hearsay.testing"
 local topology = require "hearsay.topology"
 local worlds = require "hearsay.world"

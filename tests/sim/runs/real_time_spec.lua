@@ -3,7 +3,7 @@
 -- once and the specs look at what they left.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local sorted = require "hearsay.sorted"
 
 local OPTIONS = "-w broadcast --node-count 5 --rate 20 --time-limit 4 --latency 20 "

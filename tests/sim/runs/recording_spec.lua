@@ -1,12 +1,12 @@
 -- #slow
 -- The host's record of a script's steps: it is true, it is bounded, and it changes no run.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local list_steps = require "sim.show.story.script.listing"
 local lists = require "sim.base.lists"
 local recording = require "sim.run.recording"
-local shell = dofile("tests/cli/shell.lua")
-local solutions = dofile("tests/sim/solutions.lua")
+local shell = dofile("tests/helpers/shell.lua")
+local solutions = dofile("tests/challenges/solutions.lua")
 
 describe("a recorded run", function()
   local sh = shell.open(teardown)

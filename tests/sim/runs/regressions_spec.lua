@@ -1,7 +1,7 @@
 -- #slow
 -- Runs that once failed, each with its cause. Give a new one the --faults and --load that `shrink`
 -- prints: the faults that --nemesis draws for a seed change between releases.
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 
 describe("once", function()
   it("a leaf that was restarted never got the values that its hub had sent it before", function()
@@ -83,7 +83,7 @@ describe("once", function()
 
   it("a client gave up on a poll that reads each message by a request #slow", function()
     -- Maelstrom takes 3 s for it, and a request took twice as long here.
-    bench.valid("tests/sim/long_reader.lua", "-w echo --node-count 2 --concurrency 2n --rate 4 "
+    bench.valid("tests/sim/runs/long_reader.lua", "-w echo --node-count 2 --concurrency 2n --rate 4 "
       .. "--time-limit 1")
   end)
 end)

@@ -1,7 +1,7 @@
 -- #slow
 -- An endless loop ends with an error that names the line. Endless messages are called a storm.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local quote = shell.quote
 
@@ -146,7 +146,7 @@ describe("a message storm", function()
 
   -- Runs a node that answers each message from its peer with so many more, for ever.
   local function storm(copies)
-    local run = dofile("tests/sim/bench.lua").run(([[
+    local run = dofile("tests/helpers/bench.lua").run(([[
       node.on("ball", function() for _ = 1, %d do node.send(node.peers[1], {type = "ball"}) end end)
       node.on("echo", function(msg)
         node.send(node.peers[1], { type = "ball" })

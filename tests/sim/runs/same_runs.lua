@@ -1,9 +1,9 @@
 -- Compares a few runs of two builds, such as one for another processor:
 --
---     ./node --lua tests/sim/same_runs.lua SIM OTHER-SIM
+--     ./node --lua tests/sim/runs/same_runs.lua SIM OTHER-SIM
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local RUNS = {
   "challenges/broadcast_3d.lua --node-count 9 --latency 50 --latency-dist exponential "
@@ -12,7 +12,7 @@ local RUNS = {
   "challenges/lin_kv.lua durable=true --node-count 3 --latency 5 --adversary delay,drop,kill",
   "challenges/txn_6c.lua -w txn-rw-register --node-count 3 --nemesis partition",
   "challenges/variants/broadcast_plumtree.lua --node-count 12 --network world --topology random:3",
-  "tests/sim/addresses.lua -w echo --nemesis kill --node-count 3",
+  "tests/sim/runs/addresses.lua -w echo --nemesis kill --node-count 3",
 }
 
 local sh, has_failed = shell.open(), false

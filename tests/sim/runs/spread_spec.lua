@@ -1,7 +1,7 @@
 -- #slow
 -- The true figures of a run, held against theory and against programs that could fool them.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local topology = require "hearsay.topology"
 
 local FLOOD = "challenges/broadcast_3b.lua"

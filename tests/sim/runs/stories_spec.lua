@@ -2,18 +2,18 @@
 -- Whole screens. Each file stories/NAME.txt has a command, a line "----", and all that the command
 -- prints. With UPDATE=1 the files get the new output; read the difference.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("the screen", function()
   local sh = shell.open(teardown)
-  sh:run("cp tests/sim/stories/*.lua " .. shell.quote(sh.folder))
+  sh:run("cp tests/sim/runs/stories/*.lua " .. shell.quote(sh.folder))
 
   local function sim(arguments)
     local ran = sh:run(shell.quote(sh.root .. "/sim") .. " " .. arguments, { cwd = sh.folder })
     return ran.out, ran
   end
 
-  for path in sh:run("ls tests/sim/stories/*.txt").out:gmatch("[^\n]+") do
+  for path in sh:run("ls tests/sim/runs/stories/*.txt").out:gmatch("[^\n]+") do
     it("is that of " .. path, function()
       local command, expected = shell.read(path):match("^(.-)\n%-%-%-%-\n(.*)$")
       local screen, ran = sim(command)

@@ -1,6 +1,6 @@
 -- A story shows the step that raised a script error, at the time when it did.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local list_steps = require "sim.show.story.script.listing"
 local lists = require "sim.base.lists"
 local recording = require "sim.run.recording"

@@ -2,11 +2,11 @@
 -- What a story says of messages is true. The faulty scripts of the stored screens run under seeded
 -- faults, and each row is checked against the text of the journal and of the record of drops.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local recording = require "sim.run.recording"
-local shortened = dofile("tests/lua/sim/show/shortened.lua")
+local shortened = dofile("tests/sim/units/show/shortened.lua")
 local sorted = require "hearsay.sorted"
 local story = require "sim.show.story"
 
@@ -73,7 +73,7 @@ local function check(text, event, messages, counts)
 end
 
 local function check_story(name, options, counts)
-  local first = bench.run(("tests/sim/stories/%s.lua"):format(name), options)
+  local first = bench.run(("tests/sim/runs/stories/%s.lua"):format(name), options)
   local _ <close> = first.world
   local run = assert(recording.repeat_run(first))
   local _ <close> = run.world

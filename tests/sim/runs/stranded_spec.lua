@@ -1,7 +1,7 @@
 -- #slow
 -- A node that waits by design for a node that has crashed, and a stuck node that says why.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local warnings = require "sim.base.warnings"
 
 describe("--recovery", function()

@@ -1,17 +1,17 @@
 --- Runs a selection of nodes with the same seeds in ways that must make no difference, and compares
 -- all that comes of it, to the last byte: make test-determinism.
 --
---     ./node --lua tests/sim/twice.lua SIM [SIM ..]
+--     ./node --lua tests/sim/runs/twice.lua SIM [SIM ..]
 --
 -- The ways: the same again, in a process of its own; without random addresses, in another
 -- environment (which moves the stack); each further SIM, which is another build; and
 -- explore with one thread and with three.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local SEEDS = { 1, 2 }
-local ADDRESSES = "tests/sim/addresses.lua -w echo --nemesis kill,loss --node-count 3"
+local ADDRESSES = "tests/sim/runs/addresses.lua -w echo --nemesis kill,loss --node-count 3"
 local RUNS = {
   "challenges/echo_1.lua --nemesis duplicate,spike",
   "challenges/unique_ids_2.lua --nemesis partition,skew",

@@ -1,6 +1,6 @@
 -- A handler that never replies is named, and a handler that replies in another way is not.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local lists = require "sim.base.lists"
 local verdicts = require "sim.show.verdict"
 

@@ -1,7 +1,7 @@
 -- #full
 -- Processes that stop reading their input, and slow ones that must not be mistaken for them.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local watch = require "hearsay.machine"
 local worlds = require "hearsay.world"
 

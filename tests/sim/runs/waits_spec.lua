@@ -1,6 +1,6 @@
 -- What a value waited for, with small scripts that each hold values back in one way.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local waits = require "sim.show.waits"
 
 local OPTIONS = "-w broadcast --node-count 4 --rate 4 --time-limit 3 --latency 10 --seed 1"

@@ -1,6 +1,6 @@
 -- node.wall_time in the simulator.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 
 local SCRIPT = [[
   local clock = require("hearsay.clock.hybrid").new { now = node.wall_time, max_drift = 0.5 }

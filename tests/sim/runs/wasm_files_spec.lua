@@ -3,7 +3,7 @@
 -- no longer match.
 
 local go = require "sim.program.languages.go"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("files in WebAssembly", function()
   local sh = shell.open(teardown)

@@ -1,10 +1,10 @@
 -- #full
 -- Programs in WebAssembly, in virtual time. They need Node.js, and Go 1.21 to build them.
 
-local isolation = dofile("tests/cli/isolation.lua")
+local isolation = dofile("tests/helpers/isolation.lua")
 local json = require "hearsay.json"
-local reader = dofile("tests/docs/reader.lua")
-local shell = dofile("tests/cli/shell.lua")
+local reader = dofile("tests/project/docs/reader.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local GO = tonumber(io.popen("go env GOVERSION 2>/dev/null"):read("a"):match("^go1%.(%d+)"))
 local NODEJS = tonumber(io.popen("node --version 2>/dev/null"):read("a"):match("^v(%d+)"))

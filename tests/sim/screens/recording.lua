@@ -1,7 +1,7 @@
 -- Reads, runs and writes a recording: a file with a script, some commands, and their whole output.
--- tests/screens/README.md describes the format.
+-- tests/sim/screens/README.md describes the format.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local recording = {}
 

@@ -1,7 +1,7 @@
 -- Checks the rules that hold for every screen in a terminal, whatever its text and its width.
 -- Each function returns a list of the violations.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local rules = {}
 

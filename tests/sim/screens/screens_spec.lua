@@ -1,13 +1,13 @@
--- Runs the commands of each file in tests/screens/recorded, and compares their whole output with
+-- Runs the commands of each file in tests/sim/screens/recorded, and compares their whole output with
 -- the file. UPDATE=1 rewrites the files. Each screen in a terminal must also follow the rules of
 -- rules.lua, both as it is recorded and at another width.
 
-local recording = dofile("tests/screens/recording.lua")
-local rules = dofile("tests/screens/rules.lua")
-local shell = dofile("tests/cli/shell.lua")
+local recording = dofile("tests/sim/screens/recording.lua")
+local rules = dofile("tests/sim/screens/rules.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local workloads = require "sim.workloads"
 
-local FOLDER = "tests/screens/recorded/"
+local FOLDER = "tests/sim/screens/recorded/"
 local QUICK = { echo_passes = true, echo_wrong = true, read_raises = true, long_error = true,
   counter_lost_update = true }
 

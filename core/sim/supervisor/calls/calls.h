@@ -2,10 +2,10 @@
  *
  * A call is tried when its thread is chosen, and again after each wake-up. A handler returns the
  * call's result, with errors as -errno, or one of the values below. */
-#ifndef HEARSAY_SUPERVISOR_CALLS_CALLS_H
-#define HEARSAY_SUPERVISOR_CALLS_CALLS_H
+#ifndef HEARSAY_SIM_SUPERVISOR_CALLS_CALLS_H
+#define HEARSAY_SIM_SUPERVISOR_CALLS_CALLS_H
 
-#include "supervisor/tracee/node.h"
+#include "sim/supervisor/tracee/node.h"
 
 #define CALL_PARK (-5000L)   /* the call has to wait */
 #define CALL_KERNEL (-5001L) /* the kernel may run it: it will not block */

@@ -1,10 +1,10 @@
 /* Calls that ask for the time. Most readings need no call: see tracee/processor.h.
  *
  * The processor time of a thread is the virtual time that its calls and its spinning have taken. */
-#include "supervisor/calls/calls.h"
+#include "sim/supervisor/calls/calls.h"
 
-#include "supervisor/scheduler/schedule.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/scheduler/schedule.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <sys/resource.h>

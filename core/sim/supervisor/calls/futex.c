@@ -1,10 +1,10 @@
 /* The call futex. It never reaches the kernel: the waiters are in scheduler/futex_queue.h. */
-#include "supervisor/calls/calls.h"
+#include "sim/supervisor/calls/calls.h"
 
-#include "supervisor/scheduler/futex_queue.h"
-#include "supervisor/scheduler/shortcuts.h"
-#include "supervisor/tracee/notes.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/scheduler/futex_queue.h"
+#include "sim/supervisor/scheduler/shortcuts.h"
+#include "sim/supervisor/tracee/notes.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <time.h>

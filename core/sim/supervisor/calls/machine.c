@@ -1,8 +1,8 @@
 /* Calls that ask for random bits or about the machine, or that address its scheduler. */
-#include "supervisor/calls/calls.h"
+#include "sim/supervisor/calls/calls.h"
 
-#include "supervisor/scheduler/schedule.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/scheduler/schedule.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <sys/resource.h>

@@ -1,11 +1,11 @@
 /* epoll, poll and select. */
-#include "supervisor/calls/calls.h"
+#include "sim/supervisor/calls/calls.h"
 
-#include "supervisor/scheduler/descriptors.h"
-#include "supervisor/scheduler/monitor.h"
-#include "supervisor/scheduler/shortcuts.h"
-#include "supervisor/tracee/new_calls.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/scheduler/descriptors.h"
+#include "sim/supervisor/scheduler/monitor.h"
+#include "sim/supervisor/scheduler/shortcuts.h"
+#include "sim/supervisor/tracee/new_calls.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <sys/select.h>

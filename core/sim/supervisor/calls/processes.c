@@ -1,14 +1,14 @@
 /* Calls about processes and threads. The program sees only virtual ids, and only its own node. */
-#include "supervisor/calls/calls.h"
+#include "sim/supervisor/calls/calls.h"
 
-#include "supervisor/scheduler/futex_queue.h"
-#include "supervisor/scheduler/schedule.h"
-#include "supervisor/scheduler/shortcuts.h"
-#include "supervisor/scheduler/threads.h"
-#include "supervisor/tracee/inject.h"
-#include "supervisor/tracee/new_calls.h"
-#include "supervisor/tracee/processor.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/scheduler/futex_queue.h"
+#include "sim/supervisor/scheduler/schedule.h"
+#include "sim/supervisor/scheduler/shortcuts.h"
+#include "sim/supervisor/scheduler/threads.h"
+#include "sim/supervisor/tracee/inject.h"
+#include "sim/supervisor/tracee/new_calls.h"
+#include "sim/supervisor/tracee/processor.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <stdio.h>

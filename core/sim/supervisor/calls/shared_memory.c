@@ -3,11 +3,11 @@
  * Each segment is backed by a real segment without a key, which we attach and then mark for
  * removal. Linux still lets the program attach it, and frees it with the last process. So no
  * segment outlives the run. */
-#include "supervisor/calls/calls.h"
+#include "sim/supervisor/calls/calls.h"
 
-#include "supervisor/tracee/inject.h"
-#include "supervisor/tracee/notes.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/tracee/inject.h"
+#include "sim/supervisor/tracee/notes.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <sys/mman.h>

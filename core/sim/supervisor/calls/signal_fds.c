@@ -1,12 +1,12 @@
 /* Emulates signalfd. A real signalfd is readable when the polling process has a signal pending. The
  * supervisor does the polling, so it would see its own signals. */
-#include "supervisor/calls/calls.h"
+#include "sim/supervisor/calls/calls.h"
 
-#include "supervisor/calls/stand_in.h"
-#include "supervisor/scheduler/signals.h"
-#include "supervisor/tracee/inject.h"
-#include "supervisor/tracee/shared_pages.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/calls/stand_in.h"
+#include "sim/supervisor/scheduler/signals.h"
+#include "sim/supervisor/tracee/inject.h"
+#include "sim/supervisor/tracee/shared_pages.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <sys/signalfd.h>

@@ -1,11 +1,11 @@
 /* Calls that send signals or wait for them. A signal never leaves the node. */
-#include "supervisor/calls/calls.h"
+#include "sim/supervisor/calls/calls.h"
 
-#include "supervisor/scheduler/signals.h"
-#include "supervisor/scheduler/threads.h"
-#include "supervisor/tracee/inject.h"
-#include "supervisor/tracee/new_calls.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/scheduler/signals.h"
+#include "sim/supervisor/scheduler/threads.h"
+#include "sim/supervisor/tracee/inject.h"
+#include "sim/supervisor/tracee/new_calls.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <unistd.h>

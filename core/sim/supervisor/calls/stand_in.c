@@ -1,7 +1,7 @@
-#include "supervisor/calls/stand_in.h"
+#include "sim/supervisor/calls/stand_in.h"
 
-#include "supervisor/tracee/inject.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/tracee/inject.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <fcntl.h>

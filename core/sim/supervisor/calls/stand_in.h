@@ -1,9 +1,9 @@
 /* stand_in.h - an eventfd that the program gets in place of a timerfd or a signalfd. The supervisor
  * decides when it is readable. */
-#ifndef HEARSAY_SUPERVISOR_CALLS_STAND_IN_H
-#define HEARSAY_SUPERVISOR_CALLS_STAND_IN_H
+#ifndef HEARSAY_SIM_SUPERVISOR_CALLS_STAND_IN_H
+#define HEARSAY_SIM_SUPERVISOR_CALLS_STAND_IN_H
 
-#include "supervisor/tracee/node.h"
+#include "sim/supervisor/tracee/node.h"
 
 struct stand_in {
   int copy;                      /* our copy of the descriptor */

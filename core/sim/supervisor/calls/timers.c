@@ -1,10 +1,10 @@
 /* alarm, setitimer, POSIX timers and timerfd. */
-#include "supervisor/calls/calls.h"
+#include "sim/supervisor/calls/calls.h"
 
-#include "supervisor/calls/stand_in.h"
-#include "supervisor/scheduler/signals.h"
-#include "supervisor/scheduler/threads.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/calls/stand_in.h"
+#include "sim/supervisor/scheduler/signals.h"
+#include "sim/supervisor/scheduler/threads.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <limits.h>

@@ -1,7 +1,7 @@
 /* The user and group of a server: see node_user. They cannot change. */
-#include "supervisor/calls/calls.h"
+#include "sim/supervisor/calls/calls.h"
 
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <sys/syscall.h>

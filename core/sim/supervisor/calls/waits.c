@@ -1,13 +1,13 @@
 /* Time-outs and sleeps, and the signals that interrupt them. */
-#include "supervisor/calls/calls.h"
+#include "sim/supervisor/calls/calls.h"
 
-#include "supervisor/scheduler/descriptors.h"
-#include "supervisor/scheduler/monitor.h"
-#include "supervisor/scheduler/schedule.h"
-#include "supervisor/scheduler/shortcuts.h"
-#include "supervisor/scheduler/signals.h"
-#include "supervisor/tracee/notes.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/scheduler/descriptors.h"
+#include "sim/supervisor/scheduler/monitor.h"
+#include "sim/supervisor/scheduler/schedule.h"
+#include "sim/supervisor/scheduler/shortcuts.h"
+#include "sim/supervisor/scheduler/signals.h"
+#include "sim/supervisor/tracee/notes.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <stdio.h>

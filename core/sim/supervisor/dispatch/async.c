@@ -1,13 +1,13 @@
 /* io_submit and related calls. Each request completes before io_submit returns, as in Linux for a
  * file without direct I/O. So it is subject to the node's disk and its faults, like any other
  * write. */
-#include "supervisor/dispatch/dispatch.h"
+#include "sim/supervisor/dispatch/dispatch.h"
 
-#include "supervisor/files/files.h"
-#include "supervisor/tracee/inject.h"
-#include "supervisor/tracee/notes.h"
-#include "supervisor/tracee/shared_pages.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/files/files.h"
+#include "sim/supervisor/tracee/inject.h"
+#include "sim/supervisor/tracee/notes.h"
+#include "sim/supervisor/tracee/shared_pages.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,13 +1,13 @@
 /* fcntl and ioctl. */
-#include "supervisor/dispatch/dispatch.h"
+#include "sim/supervisor/dispatch/dispatch.h"
 
-#include "supervisor/files/files.h"
-#include "supervisor/files/owners.h"
-#include "supervisor/net/interfaces.h"
-#include "supervisor/net/socket_calls.h"
-#include "supervisor/scheduler/shortcuts.h"
-#include "supervisor/tracee/notes.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/files/files.h"
+#include "sim/supervisor/files/owners.h"
+#include "sim/supervisor/net/interfaces.h"
+#include "sim/supervisor/net/socket_calls.h"
+#include "sim/supervisor/scheduler/shortcuts.h"
+#include "sim/supervisor/tracee/notes.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,11 +1,11 @@
 /* dispatch.h - the handlers of calls whose descriptor may be a file, a Unix socket or a network
  * socket. Each decodes its call and finds the descriptor once, and passes both on to files/ or net/.
  * calls/calls.h says what a handler returns. */
-#ifndef HEARSAY_SUPERVISOR_DISPATCH_DISPATCH_H
-#define HEARSAY_SUPERVISOR_DISPATCH_DISPATCH_H
+#ifndef HEARSAY_SIM_SUPERVISOR_DISPATCH_DISPATCH_H
+#define HEARSAY_SIM_SUPERVISOR_DISPATCH_DISPATCH_H
 
-#include "supervisor/calls/calls.h"
-#include "supervisor/requests/transfer.h"
+#include "sim/supervisor/calls/calls.h"
+#include "sim/supervisor/requests/transfer.h"
 
 /* --- transfers.c -------------------------------------------------------- */
 

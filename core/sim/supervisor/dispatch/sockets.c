@@ -1,11 +1,11 @@
 /* Calls that make, name, connect and configure sockets. */
-#include "supervisor/dispatch/dispatch.h"
+#include "sim/supervisor/dispatch/dispatch.h"
 
-#include "supervisor/files/unix_sockets.h"
-#include "supervisor/net/datagrams.h"
-#include "supervisor/net/option_calls.h"
-#include "supervisor/net/socket_calls.h"
-#include "supervisor/net/tcp_calls.h"
+#include "sim/supervisor/files/unix_sockets.h"
+#include "sim/supervisor/net/datagrams.h"
+#include "sim/supervisor/net/option_calls.h"
+#include "sim/supervisor/net/socket_calls.h"
+#include "sim/supervisor/net/tcp_calls.h"
 
 #include <errno.h>
 #include <sys/socket.h>

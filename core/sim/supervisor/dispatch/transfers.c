@@ -1,10 +1,10 @@
 /* Calls that read, write or copy. */
-#include "supervisor/dispatch/dispatch.h"
+#include "sim/supervisor/dispatch/dispatch.h"
 
-#include "supervisor/files/files.h"
-#include "supervisor/files/unix_sockets.h"
-#include "supervisor/net/socket_calls.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/files/files.h"
+#include "sim/supervisor/files/unix_sockets.h"
+#include "sim/supervisor/net/socket_calls.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 

@@ -1,11 +1,11 @@
 /* Calls that change the mode, the owner or the times of a file. A real file becomes the node's own. */
-#include "supervisor/files/files.h"
+#include "sim/supervisor/files/files.h"
 
-#include "supervisor/files/place.h"
-#include "supervisor/files/watches.h"
-#include "supervisor/requests/path.h"
-#include "supervisor/tracee/notes.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/files/place.h"
+#include "sim/supervisor/files/watches.h"
+#include "sim/supervisor/requests/path.h"
+#include "sim/supervisor/tracee/notes.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,12 +1,12 @@
 /* Calls that create, remove or rename files. None of them reaches the kernel: they change only the
  * node's own files. */
-#include "supervisor/files/files.h"
+#include "sim/supervisor/files/files.h"
 
-#include "supervisor/files/rules.h"
-#include "supervisor/files/usage.h"
-#include "supervisor/files/watches.h"
-#include "supervisor/tracee/notes.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/files/rules.h"
+#include "sim/supervisor/files/usage.h"
+#include "sim/supervisor/files/watches.h"
+#include "sim/supervisor/tracee/notes.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,11 +1,11 @@
 /* sendfile, copy_file_range, splice and tee: calls that copy from one descriptor to another.
  *
  * We make them between our copies of the descriptors, and never let them block. */
-#include "supervisor/files/files.h"
+#include "sim/supervisor/files/files.h"
 
-#include "supervisor/files/streams.h"
-#include "supervisor/scheduler/descriptors.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/files/streams.h"
+#include "sim/supervisor/scheduler/descriptors.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <fcntl.h>

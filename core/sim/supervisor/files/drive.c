@@ -1,10 +1,10 @@
-#include "supervisor/files/drive.h"
+#include "sim/supervisor/files/drive.h"
 
-#include "disk/crash.h"
-#include "disk/damage.h"
-#include "supervisor/files/mapped.h"
-#include "supervisor/files/open_files.h"
-#include "supervisor/tracee/notes.h"
+#include "sim/disk/crash.h"
+#include "sim/disk/damage.h"
+#include "sim/supervisor/files/mapped.h"
+#include "sim/supervisor/files/open_files.h"
+#include "sim/supervisor/tracee/notes.h"
 
 #include <fcntl.h>
 #include <unistd.h>

@@ -1,10 +1,10 @@
-/* drive.h - connects the node's files to a volume (disk/volume.h), and applies the faults that
+/* drive.h - connects the node's files to a volume (sim/disk/volume.h), and applies the faults that
  * affect the whole disk. */
-#ifndef HEARSAY_SUPERVISOR_FILES_DRIVE_H
-#define HEARSAY_SUPERVISOR_FILES_DRIVE_H
+#ifndef HEARSAY_SIM_SUPERVISOR_FILES_DRIVE_H
+#define HEARSAY_SIM_SUPERVISOR_FILES_DRIVE_H
 
-#include "disk/disk_rules.h"
-#include "supervisor/files/tree.h"
+#include "sim/disk/disk_rules.h"
+#include "sim/supervisor/files/tree.h"
 
 /* Call this once, before any file is made. */
 void drive_install(void);

@@ -1,12 +1,12 @@
 /* execve and execveat. The kernel runs these calls, but it cannot find the node's own files by
  * their names, so we rewrite the path. */
-#include "supervisor/files/files.h"
+#include "sim/supervisor/files/files.h"
 
-#include "supervisor/files/inputs.h"
-#include "supervisor/requests/path.h"
-#include "supervisor/tracee/processor.h"
-#include "supervisor/tracee/shared_pages.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/files/inputs.h"
+#include "sim/supervisor/requests/path.h"
+#include "sim/supervisor/tracee/processor.h"
+#include "sim/supervisor/tracee/shared_pages.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <fcntl.h>

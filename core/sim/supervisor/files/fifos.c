@@ -1,10 +1,10 @@
-#include "supervisor/files/fifos.h"
+#include "sim/supervisor/files/fifos.h"
 
-#include "supervisor/calls/calls.h"
-#include "supervisor/files/handles.h"
-#include "supervisor/scheduler/descriptors.h"
-#include "supervisor/tracee/inject.h"
-#include "supervisor/tracee/shared_pages.h"
+#include "sim/supervisor/calls/calls.h"
+#include "sim/supervisor/files/handles.h"
+#include "sim/supervisor/scheduler/descriptors.h"
+#include "sim/supervisor/tracee/inject.h"
+#include "sim/supervisor/tracee/shared_pages.h"
 
 #include <errno.h>
 #include <fcntl.h>

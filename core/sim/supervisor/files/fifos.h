@@ -1,9 +1,9 @@
 /* fifos.h - named pipes among the node's own files. A real FIFO backs each of them: see
  * handles.h. */
-#ifndef HEARSAY_SUPERVISOR_FILES_FIFOS_H
-#define HEARSAY_SUPERVISOR_FILES_FIFOS_H
+#ifndef HEARSAY_SIM_SUPERVISOR_FILES_FIFOS_H
+#define HEARSAY_SIM_SUPERVISOR_FILES_FIFOS_H
 
-#include "supervisor/files/tree.h"
+#include "sim/supervisor/files/tree.h"
 
 /* Closes the real FIFOs of the previous start, and so discards their bytes. */
 void fifos_reset(void);

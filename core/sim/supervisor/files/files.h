@@ -1,14 +1,14 @@
 /* files.h - the handlers of system calls about files and pipes. calls/calls.h says
  * what a handler returns. */
-#ifndef HEARSAY_SUPERVISOR_FILES_FILES_H
-#define HEARSAY_SUPERVISOR_FILES_FILES_H
+#ifndef HEARSAY_SIM_SUPERVISOR_FILES_FILES_H
+#define HEARSAY_SIM_SUPERVISOR_FILES_FILES_H
 
-#include "supervisor/calls/calls.h"
-#include "supervisor/files/place.h"
-#include "supervisor/requests/copying.h"
-#include "supervisor/requests/transfer.h"
-#include "supervisor/scheduler/descriptors.h"
-#include "turn/turn.h"
+#include "sim/supervisor/calls/calls.h"
+#include "sim/supervisor/files/place.h"
+#include "sim/supervisor/requests/copying.h"
+#include "sim/supervisor/requests/transfer.h"
+#include "sim/supervisor/scheduler/descriptors.h"
+#include "sim/turn/turn.h"
 
 /* --- io.c: reads and writes --------------------------------------------- */
 

@@ -1,6 +1,6 @@
-#include "supervisor/files/handles.h"
+#include "sim/supervisor/files/handles.h"
 
-#include "supervisor/tracee/notes.h"
+#include "sim/supervisor/tracee/notes.h"
 
 #include <errno.h>
 #include <fcntl.h>

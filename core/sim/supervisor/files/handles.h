@@ -1,8 +1,8 @@
 /* handles.h - the real sockets and FIFOs behind the node's own. The kernel needs a real file for
  * each of them. We unlink that file at once, so it can be reached only through our descriptor, the
  * handle. */
-#ifndef HEARSAY_SUPERVISOR_FILES_HANDLES_H
-#define HEARSAY_SUPERVISOR_FILES_HANDLES_H
+#ifndef HEARSAY_SIM_SUPERVISOR_FILES_HANDLES_H
+#define HEARSAY_SIM_SUPERVISOR_FILES_HANDLES_H
 
 #include <stdio.h>
 

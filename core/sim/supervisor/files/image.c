@@ -1,8 +1,8 @@
 /* An image has the entries of the tree, oldest first. Each is a record and its path. The first name
  * of a content also has its extents, each with its bytes, and then an empty extent. */
-#include "supervisor/files/image.h"
+#include "sim/supervisor/files/image.h"
 
-#include "supervisor/files/tree.h"
+#include "sim/supervisor/files/tree.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,4 +1,4 @@
-#include "supervisor/files/inodes.h"
+#include "sim/supervisor/files/inodes.h"
 
 #include <stdio.h>
 #include <stdlib.h>

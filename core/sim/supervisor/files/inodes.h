@@ -1,9 +1,9 @@
 /* inodes.h - the inode numbers that a program sees of its sockets and pipes. The real ones differ
  * from run to run. */
-#ifndef HEARSAY_SUPERVISOR_FILES_INODES_H
-#define HEARSAY_SUPERVISOR_FILES_INODES_H
+#ifndef HEARSAY_SIM_SUPERVISOR_FILES_INODES_H
+#define HEARSAY_SIM_SUPERVISOR_FILES_INODES_H
 
-#include "supervisor/tracee/node.h"
+#include "sim/supervisor/tracee/node.h"
 
 void inodes_reset(void);
 

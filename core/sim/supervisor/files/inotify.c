@@ -1,11 +1,11 @@
 /* The calls of inotify. watches.h has the events. */
-#include "supervisor/files/files.h"
+#include "sim/supervisor/files/files.h"
 
-#include "supervisor/files/streams.h"
-#include "supervisor/files/watches.h"
-#include "supervisor/tracee/inject.h"
-#include "supervisor/tracee/shared_pages.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/files/streams.h"
+#include "sim/supervisor/files/watches.h"
+#include "sim/supervisor/tracee/inject.h"
+#include "sim/supervisor/tracee/shared_pages.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,7 +1,7 @@
-#include "supervisor/files/inputs.h"
+#include "sim/supervisor/files/inputs.h"
 
 #include "base/stamp.h"
-#include "supervisor/tracee/notes.h"
+#include "sim/supervisor/tracee/notes.h"
 
 #include <inttypes.h>
 #include <limits.h>

@@ -1,7 +1,7 @@
 /* inputs.h - tells the simulator which real paths the `prepare` commands depend on, so that it can
  * reuse their image while none has changed. See TURN_NOTE_INPUT. */
-#ifndef HEARSAY_SUPERVISOR_FILES_INPUTS_H
-#define HEARSAY_SUPERVISOR_FILES_INPUTS_H
+#ifndef HEARSAY_SIM_SUPERVISOR_FILES_INPUTS_H
+#define HEARSAY_SIM_SUPERVISOR_FILES_INPUTS_H
 
 /* Turns the recording on or off. While it is off, the functions below record nothing. */
 void inputs_record(int is_on);

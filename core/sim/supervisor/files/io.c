@@ -1,13 +1,13 @@
 /* Reads and writes: what each kind of descriptor needs. */
-#include "supervisor/files/files.h"
+#include "sim/supervisor/files/files.h"
 
-#include "supervisor/files/streams.h"
-#include "supervisor/files/usage.h"
-#include "supervisor/files/watches.h"
-#include "supervisor/scheduler/descriptors.h"
-#include "supervisor/scheduler/shortcuts.h"
-#include "supervisor/tracee/notes.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/files/streams.h"
+#include "sim/supervisor/files/usage.h"
+#include "sim/supervisor/files/watches.h"
+#include "sim/supervisor/scheduler/descriptors.h"
+#include "sim/supervisor/scheduler/shortcuts.h"
+#include "sim/supervisor/tracee/notes.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <sys/syscall.h>

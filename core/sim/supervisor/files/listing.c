@@ -3,14 +3,14 @@
  * Names come in the order of a hash, and a descriptor's position is derived from the hash of the
  * last name that it returned. So the order is the same on any file system, and removing files while
  * listing them skips none. */
-#include "supervisor/files/files.h"
+#include "sim/supervisor/files/files.h"
 
 #include "base/hash.h"
-#include "supervisor/files/inputs.h"
-#include "supervisor/files/proc.h"
-#include "supervisor/scheduler/descriptors.h"
-#include "supervisor/tracee/notes.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/files/inputs.h"
+#include "sim/supervisor/files/proc.h"
+#include "sim/supervisor/scheduler/descriptors.h"
+#include "sim/supervisor/tracee/notes.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <dirent.h>
 #include <errno.h>

@@ -1,14 +1,14 @@
 /* flock and the locks of fcntl. The kernel keeps them. A thread that has to wait for one tries again
  * whenever another thread has run. */
-#include "supervisor/files/files.h"
+#include "sim/supervisor/files/files.h"
 
-#include "supervisor/files/place.h"
-#include "supervisor/files/reopen.h"
-#include "supervisor/files/usage.h"
-#include "supervisor/scheduler/descriptors.h"
-#include "supervisor/scheduler/schedule.h"
-#include "supervisor/tracee/inject.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/files/place.h"
+#include "sim/supervisor/files/reopen.h"
+#include "sim/supervisor/files/usage.h"
+#include "sim/supervisor/scheduler/descriptors.h"
+#include "sim/supervisor/scheduler/schedule.h"
+#include "sim/supervisor/tracee/inject.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,17 +1,17 @@
 /* Calls that open files or look at them. Most need no help from the kernel in the program. */
-#include "supervisor/files/files.h"
+#include "sim/supervisor/files/files.h"
 
-#include "supervisor/files/fifos.h"
-#include "supervisor/files/inodes.h"
-#include "supervisor/files/proc.h"
-#include "supervisor/files/usage.h"
-#include "supervisor/files/watches.h"
-#include "supervisor/requests/path.h"
-#include "supervisor/scheduler/descriptors.h"
-#include "supervisor/tracee/inject.h"
-#include "supervisor/tracee/notes.h"
-#include "supervisor/tracee/shared_pages.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/files/fifos.h"
+#include "sim/supervisor/files/inodes.h"
+#include "sim/supervisor/files/proc.h"
+#include "sim/supervisor/files/usage.h"
+#include "sim/supervisor/files/watches.h"
+#include "sim/supervisor/requests/path.h"
+#include "sim/supervisor/scheduler/descriptors.h"
+#include "sim/supervisor/tracee/inject.h"
+#include "sim/supervisor/tracee/notes.h"
+#include "sim/supervisor/tracee/shared_pages.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,6 +1,6 @@
-#include "supervisor/files/mapped.h"
+#include "sim/supervisor/files/mapped.h"
 
-#include "supervisor/files/touched.h"
+#include "sim/supervisor/files/touched.h"
 
 #include <fcntl.h>
 #include <sys/mman.h>

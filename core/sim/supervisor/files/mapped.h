@@ -1,10 +1,10 @@
 /* mapped.h - finds the writes to shared mappings of the node's files, which happen without a system
  * call. It compares each mapped file with an earlier copy, its image, and tells the volume what
  * differs. */
-#ifndef HEARSAY_SUPERVISOR_FILES_MAPPED_H
-#define HEARSAY_SUPERVISOR_FILES_MAPPED_H
+#ifndef HEARSAY_SIM_SUPERVISOR_FILES_MAPPED_H
+#define HEARSAY_SIM_SUPERVISOR_FILES_MAPPED_H
 
-#include "supervisor/files/tree.h"
+#include "sim/supervisor/files/tree.h"
 
 /* Begins to track a file that the program has mapped as shared, and may write to, perhaps after
  * mprotect. */

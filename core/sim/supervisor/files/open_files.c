@@ -1,6 +1,6 @@
-#include "supervisor/files/open_files.h"
+#include "sim/supervisor/files/open_files.h"
 
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <fcntl.h>
 #include <unistd.h>

@@ -2,12 +2,12 @@
  *
  * We keep no table of descriptors, and do not see most calls of close. So we ask /proc when we have
  * to, which is only after a failed sync and on a full disk. */
-#ifndef HEARSAY_SUPERVISOR_FILES_OPEN_FILES_H
-#define HEARSAY_SUPERVISOR_FILES_OPEN_FILES_H
+#ifndef HEARSAY_SIM_SUPERVISOR_FILES_OPEN_FILES_H
+#define HEARSAY_SIM_SUPERVISOR_FILES_OPEN_FILES_H
 
-#include "supervisor/files/tree.h"
+#include "sim/supervisor/files/tree.h"
 
-/* Returns the error bits (see disk/volume.h) of the open file behind our copy of a descriptor. */
+/* Returns the error bits (see sim/disk/volume.h) of the open file behind our copy of a descriptor. */
 unsigned open_files_errors(int copy);
 /* Replaces the error bits of the open file behind our copy of a descriptor. */
 void open_files_set_errors(int copy, unsigned errors);

@@ -1,6 +1,6 @@
-#include "supervisor/files/owners.h"
+#include "sim/supervisor/files/owners.h"
 
-#include "supervisor/tracee/notes.h"
+#include "sim/supervisor/tracee/notes.h"
 
 #include <errno.h>
 

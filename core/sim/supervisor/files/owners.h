@@ -1,9 +1,9 @@
 /* owners.h - the process or thread that gets SIGIO from a descriptor. The kernel sends the signal, and
  * we translate the ids. */
-#ifndef HEARSAY_SUPERVISOR_FILES_OWNERS_H
-#define HEARSAY_SUPERVISOR_FILES_OWNERS_H
+#ifndef HEARSAY_SIM_SUPERVISOR_FILES_OWNERS_H
+#define HEARSAY_SIM_SUPERVISOR_FILES_OWNERS_H
 
-#include "supervisor/scheduler/descriptors.h"
+#include "sim/supervisor/scheduler/descriptors.h"
 
 #include <fcntl.h>
 

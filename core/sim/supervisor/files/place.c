@@ -1,13 +1,13 @@
-#include "supervisor/files/place.h"
+#include "sim/supervisor/files/place.h"
 
-#include "supervisor/files/fifos.h"
-#include "supervisor/files/inodes.h"
-#include "supervisor/files/inputs.h"
-#include "supervisor/files/proc.h"
-#include "supervisor/files/reopen.h"
-#include "supervisor/files/watches.h"
-#include "supervisor/tracee/notes.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/files/fifos.h"
+#include "sim/supervisor/files/inodes.h"
+#include "sim/supervisor/files/inputs.h"
+#include "sim/supervisor/files/proc.h"
+#include "sim/supervisor/files/reopen.h"
+#include "sim/supervisor/files/watches.h"
+#include "sim/supervisor/tracee/notes.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <fcntl.h>

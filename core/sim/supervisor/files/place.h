@@ -1,8 +1,8 @@
 /* place.h - resolves the paths of a program, over its own files (tree.h) and the real ones. */
-#ifndef HEARSAY_SUPERVISOR_FILES_PLACE_H
-#define HEARSAY_SUPERVISOR_FILES_PLACE_H
+#ifndef HEARSAY_SIM_SUPERVISOR_FILES_PLACE_H
+#define HEARSAY_SIM_SUPERVISOR_FILES_PLACE_H
 
-#include "supervisor/files/tree.h"
+#include "sim/supervisor/files/tree.h"
 
 #include <limits.h>
 

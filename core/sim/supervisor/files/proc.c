@@ -1,11 +1,11 @@
-#include "supervisor/files/proc.h"
+#include "sim/supervisor/files/proc.h"
 
-#include "supervisor/files/tree.h"
-#include "supervisor/scheduler/signals.h"
-#include "supervisor/tracee/auxv.h"
-#include "supervisor/tracee/notes.h"
-#include "supervisor/tracee/processor.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/files/tree.h"
+#include "sim/supervisor/scheduler/signals.h"
+#include "sim/supervisor/tracee/auxv.h"
+#include "sim/supervisor/tracee/notes.h"
+#include "sim/supervisor/tracee/processor.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -2,10 +2,10 @@
  *
  * Runtimes read a few of these files. Those that are the same in every run are shown as they are.
  * Those that count memory or time, or have ids, are made up. The rest is hidden. */
-#ifndef HEARSAY_SUPERVISOR_FILES_PROC_H
-#define HEARSAY_SUPERVISOR_FILES_PROC_H
+#ifndef HEARSAY_SIM_SUPERVISOR_FILES_PROC_H
+#define HEARSAY_SIM_SUPERVISOR_FILES_PROC_H
 
-#include "supervisor/tracee/node.h"
+#include "sim/supervisor/tracee/node.h"
 
 #include <limits.h>
 

@@ -1,9 +1,9 @@
-#include "supervisor/files/reopen.h"
+#include "sim/supervisor/files/reopen.h"
 
-#include "supervisor/tracee/inject.h"
-#include "supervisor/tracee/notes.h"
-#include "supervisor/tracee/shared_pages.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/tracee/inject.h"
+#include "sim/supervisor/tracee/notes.h"
+#include "sim/supervisor/tracee/shared_pages.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <fcntl.h>
 #include <stdio.h>

@@ -1,9 +1,9 @@
 /* reopen.h - descriptors of a real file that has become the node's own. They must lead to the copy,
  * or a reader would miss what the node writes. We replace them at the next stop of their process. */
-#ifndef HEARSAY_SUPERVISOR_FILES_REOPEN_H
-#define HEARSAY_SUPERVISOR_FILES_REOPEN_H
+#ifndef HEARSAY_SIM_SUPERVISOR_FILES_REOPEN_H
+#define HEARSAY_SIM_SUPERVISOR_FILES_REOPEN_H
 
-#include "supervisor/files/tree.h"
+#include "sim/supervisor/files/tree.h"
 
 /* Notes that the node's copy `c` has replaced the real file at `path`, so that reopen_stale_files
  * redirects the file's open descriptors. */

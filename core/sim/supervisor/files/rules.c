@@ -1,7 +1,7 @@
-#include "supervisor/files/rules.h"
+#include "sim/supervisor/files/rules.h"
 
-#include "supervisor/files/open_files.h"
-#include "supervisor/tracee/notes.h"
+#include "sim/supervisor/files/open_files.h"
+#include "sim/supervisor/tracee/notes.h"
 
 #include <limits.h>
 #include <stdio.h>

@@ -1,9 +1,9 @@
-/* rules.h - the faults of the node's disk in this turn: see disk/disk_rules.h. */
-#ifndef HEARSAY_SUPERVISOR_FILES_RULES_H
-#define HEARSAY_SUPERVISOR_FILES_RULES_H
+/* rules.h - the faults of the node's disk in this turn: see sim/disk/disk_rules.h. */
+#ifndef HEARSAY_SIM_SUPERVISOR_FILES_RULES_H
+#define HEARSAY_SIM_SUPERVISOR_FILES_RULES_H
 
-#include "disk/disk_trace.h"
-#include "supervisor/files/tree.h"
+#include "sim/disk/disk_trace.h"
+#include "sim/supervisor/files/tree.h"
 
 void rules_begin_turn(struct slice rules);
 

@@ -1,16 +1,16 @@
 /* Calls that change the bytes of the node's own files. */
-#include "supervisor/files/files.h"
+#include "sim/supervisor/files/files.h"
 
-#include "supervisor/files/drive.h"
-#include "supervisor/files/mapped.h"
-#include "supervisor/files/open_files.h"
-#include "supervisor/files/place.h"
-#include "supervisor/files/rules.h"
-#include "supervisor/files/touched.h"
-#include "supervisor/files/usage.h"
-#include "supervisor/files/watches.h"
-#include "supervisor/scheduler/descriptors.h"
-#include "supervisor/tracee/notes.h"
+#include "sim/supervisor/files/drive.h"
+#include "sim/supervisor/files/mapped.h"
+#include "sim/supervisor/files/open_files.h"
+#include "sim/supervisor/files/place.h"
+#include "sim/supervisor/files/rules.h"
+#include "sim/supervisor/files/touched.h"
+#include "sim/supervisor/files/usage.h"
+#include "sim/supervisor/files/watches.h"
+#include "sim/supervisor/scheduler/descriptors.h"
+#include "sim/supervisor/tracee/notes.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,10 +1,10 @@
-#include "supervisor/files/streams.h"
+#include "sim/supervisor/files/streams.h"
 
-#include "supervisor/calls/calls.h"
-#include "supervisor/scheduler/descriptors.h"
-#include "supervisor/scheduler/schedule.h"
-#include "supervisor/tracee/inject.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/calls/calls.h"
+#include "sim/supervisor/scheduler/descriptors.h"
+#include "sim/supervisor/scheduler/schedule.h"
+#include "sim/supervisor/tracee/inject.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -2,11 +2,11 @@
  *
  * `copy` is our copy of the descriptor, which the thread watches. The functions return a handler's
  * result: see calls/calls.h. */
-#ifndef HEARSAY_SUPERVISOR_FILES_STREAMS_H
-#define HEARSAY_SUPERVISOR_FILES_STREAMS_H
+#ifndef HEARSAY_SIM_SUPERVISOR_FILES_STREAMS_H
+#define HEARSAY_SIM_SUPERVISOR_FILES_STREAMS_H
 
-#include "supervisor/requests/transfer.h"
-#include "supervisor/scheduler/descriptors.h"
+#include "sim/supervisor/requests/transfer.h"
+#include "sim/supervisor/scheduler/descriptors.h"
 
 long streams_read(struct thread *t, const struct transfer *x, const struct descriptor *d);
 long streams_write(struct thread *t, const struct transfer *x, const struct descriptor *d);

@@ -1,12 +1,12 @@
 /* Calls that wait for the disk. */
-#include "supervisor/files/files.h"
+#include "sim/supervisor/files/files.h"
 
-#include "supervisor/files/mapped.h"
-#include "supervisor/files/open_files.h"
-#include "supervisor/files/rules.h"
-#include "supervisor/tracee/inject.h"
-#include "supervisor/tracee/notes.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/files/mapped.h"
+#include "sim/supervisor/files/open_files.h"
+#include "sim/supervisor/files/rules.h"
+#include "sim/supervisor/tracee/inject.h"
+#include "sim/supervisor/tracee/notes.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <sys/mman.h>

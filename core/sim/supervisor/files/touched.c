@@ -1,8 +1,8 @@
-#include "supervisor/files/touched.h"
+#include "sim/supervisor/files/touched.h"
 
 #include "base/hash.h"
-#include "supervisor/tracee/inject.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/tracee/inject.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <fcntl.h>
 #include <stdio.h>

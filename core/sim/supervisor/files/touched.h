@@ -5,10 +5,10 @@
  * again when the program touches it. /proc/PID/pagemap then lists these pages. That list is complete
  * only if nothing else removed an entry meanwhile: an unmapping, the end of a process, madvise, or
  * swapping. After any of those the caller must read the whole file once. */
-#ifndef HEARSAY_SUPERVISOR_FILES_TOUCHED_H
-#define HEARSAY_SUPERVISOR_FILES_TOUCHED_H
+#ifndef HEARSAY_SIM_SUPERVISOR_FILES_TOUCHED_H
+#define HEARSAY_SIM_SUPERVISOR_FILES_TOUCHED_H
 
-#include "supervisor/files/tree.h"
+#include "sim/supervisor/files/tree.h"
 
 /* Calls `visit` with each range of the file that a mapping has touched since the last call. It may
  * also visit other ranges. It injects calls into the thread. */

@@ -1,4 +1,4 @@
-#include "supervisor/files/tree.h"
+#include "sim/supervisor/files/tree.h"
 
 #include "base/hash.h"
 #include "base/map.h"

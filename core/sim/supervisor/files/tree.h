@@ -1,11 +1,11 @@
 /* tree.h - the node's own files. They lie over the real ones, as in an overlay file system: the
  * program reads real files, and whatever it writes, makes or removes is only here. The files are in
  * our memory. They outlive a kill, but not the run. */
-#ifndef HEARSAY_SUPERVISOR_FILES_TREE_H
-#define HEARSAY_SUPERVISOR_FILES_TREE_H
+#ifndef HEARSAY_SIM_SUPERVISOR_FILES_TREE_H
+#define HEARSAY_SIM_SUPERVISOR_FILES_TREE_H
 
-#include "disk/volume.h"
-#include "supervisor/tracee/node.h"
+#include "sim/disk/volume.h"
+#include "sim/supervisor/tracee/node.h"
 
 #include <sys/stat.h>
 

@@ -1,15 +1,15 @@
-#include "supervisor/files/unix_sockets.h"
+#include "sim/supervisor/files/unix_sockets.h"
 
-#include "supervisor/calls/calls.h"
-#include "supervisor/files/handles.h"
-#include "supervisor/files/place.h"
-#include "supervisor/files/streams.h"
-#include "supervisor/requests/message.h"
-#include "supervisor/scheduler/descriptors.h"
-#include "supervisor/tracee/inject.h"
-#include "supervisor/tracee/notes.h"
-#include "supervisor/tracee/shared_pages.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/calls/calls.h"
+#include "sim/supervisor/files/handles.h"
+#include "sim/supervisor/files/place.h"
+#include "sim/supervisor/files/streams.h"
+#include "sim/supervisor/requests/message.h"
+#include "sim/supervisor/scheduler/descriptors.h"
+#include "sim/supervisor/tracee/inject.h"
+#include "sim/supervisor/tracee/notes.h"
+#include "sim/supervisor/tracee/shared_pages.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <fcntl.h>

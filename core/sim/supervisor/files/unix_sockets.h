@@ -3,11 +3,11 @@
  * net/net.h.
  *
  * The address of a socket is one of the node's own files, or an abstract name: see handles.h. */
-#ifndef HEARSAY_SUPERVISOR_FILES_UNIX_SOCKETS_H
-#define HEARSAY_SUPERVISOR_FILES_UNIX_SOCKETS_H
+#ifndef HEARSAY_SIM_SUPERVISOR_FILES_UNIX_SOCKETS_H
+#define HEARSAY_SIM_SUPERVISOR_FILES_UNIX_SOCKETS_H
 
-#include "supervisor/requests/transfer.h"
-#include "supervisor/scheduler/descriptors.h"
+#include "sim/supervisor/requests/transfer.h"
+#include "sim/supervisor/scheduler/descriptors.h"
 
 /* Forgets the sockets of the last start. Their files stay, as after a crash. */
 void unix_reset(void);

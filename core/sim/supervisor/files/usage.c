@@ -1,8 +1,8 @@
-#include "supervisor/files/usage.h"
+#include "sim/supervisor/files/usage.h"
 
 #include "base/hash.h"
 #include "base/map.h"
-#include "supervisor/tracee/notes.h"
+#include "sim/supervisor/tracee/notes.h"
 
 #include <fcntl.h>
 

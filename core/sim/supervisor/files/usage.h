@@ -1,11 +1,11 @@
 /* usage.h - tells the simulator which files a program uses. This shows whether two nodes expect to
  * share a file, and whether a program keeps state on disk, that is, reads back what it wrote before
  * a restart. The simulator knows which files are only the caches of a runtime. */
-#ifndef HEARSAY_SUPERVISOR_FILES_USAGE_H
-#define HEARSAY_SUPERVISOR_FILES_USAGE_H
+#ifndef HEARSAY_SIM_SUPERVISOR_FILES_USAGE_H
+#define HEARSAY_SIM_SUPERVISOR_FILES_USAGE_H
 
-#include "supervisor/files/tree.h"
-#include "turn/turn.h"
+#include "sim/supervisor/files/tree.h"
+#include "sim/turn/turn.h"
 
 /* Prepares a start of the program. */
 void usage_restart(void);

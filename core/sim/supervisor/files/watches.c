@@ -1,4 +1,4 @@
-#include "supervisor/files/watches.h"
+#include "sim/supervisor/files/watches.h"
 
 #include <errno.h>
 #include <fcntl.h>

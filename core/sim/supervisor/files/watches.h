@@ -2,10 +2,10 @@
  * make the events. Only the node's own calls cause any, and a watch follows a path, not its hard links.
  *
  * The program's descriptor is a pipe with a copy of the first events, for poll and FIONREAD. */
-#ifndef HEARSAY_SUPERVISOR_FILES_WATCHES_H
-#define HEARSAY_SUPERVISOR_FILES_WATCHES_H
+#ifndef HEARSAY_SIM_SUPERVISOR_FILES_WATCHES_H
+#define HEARSAY_SIM_SUPERVISOR_FILES_WATCHES_H
 
-#include "supervisor/files/tree.h"
+#include "sim/supervisor/files/tree.h"
 
 #include <sys/inotify.h>
 

@@ -1,16 +1,16 @@
-#include "supervisor/main/call_table.h"
+#include "sim/supervisor/main/call_table.h"
 
-#include "supervisor/calls/calls.h"
-#include "supervisor/dispatch/dispatch.h"
-#include "supervisor/files/fifos.h"
-#include "supervisor/files/files.h"
-#include "supervisor/files/inodes.h"
-#include "supervisor/files/unix_sockets.h"
-#include "supervisor/files/watches.h"
-#include "supervisor/net/interfaces.h"
-#include "supervisor/tracee/new_calls.h"
-#include "supervisor/tracee/notes.h"
-#include "supervisor/tracee/processor.h"
+#include "sim/supervisor/calls/calls.h"
+#include "sim/supervisor/dispatch/dispatch.h"
+#include "sim/supervisor/files/fifos.h"
+#include "sim/supervisor/files/files.h"
+#include "sim/supervisor/files/inodes.h"
+#include "sim/supervisor/files/unix_sockets.h"
+#include "sim/supervisor/files/watches.h"
+#include "sim/supervisor/net/interfaces.h"
+#include "sim/supervisor/tracee/new_calls.h"
+#include "sim/supervisor/tracee/notes.h"
+#include "sim/supervisor/tracee/processor.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,10 +1,10 @@
 /* call_table.h - the system calls at which a program stops, and the seccomp filter that is built
  * from them. A call that the table lacks goes to the kernel without a stop if its number is below
  * FIRST_NEW_CALL. Otherwise it fails as on an older kernel. */
-#ifndef HEARSAY_SUPERVISOR_MAIN_CALL_TABLE_H
-#define HEARSAY_SUPERVISOR_MAIN_CALL_TABLE_H
+#ifndef HEARSAY_SIM_SUPERVISOR_MAIN_CALL_TABLE_H
+#define HEARSAY_SIM_SUPERVISOR_MAIN_CALL_TABLE_H
 
-#include "supervisor/scheduler/schedule.h"
+#include "sim/supervisor/scheduler/schedule.h"
 
 /* Installs the seccomp filter in the calling process. Returns 0, or -1. */
 int calls_install_filter(void);

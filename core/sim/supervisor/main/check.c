@@ -1,9 +1,9 @@
-#include "supervisor/main/check.h"
+#include "sim/supervisor/main/check.h"
 
 #include "base/system.h"
-#include "supervisor/main/call_table.h"
-#include "supervisor/tracee/processor.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/main/call_table.h"
+#include "sim/supervisor/tracee/processor.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <signal.h>

@@ -1,6 +1,6 @@
 /* check.h - finds out whether this system allows what a supervisor needs. */
-#ifndef HEARSAY_SUPERVISOR_MAIN_CHECK_H
-#define HEARSAY_SUPERVISOR_MAIN_CHECK_H
+#ifndef HEARSAY_SIM_SUPERVISOR_MAIN_CHECK_H
+#define HEARSAY_SIM_SUPERVISOR_MAIN_CHECK_H
 
 /* Tries each call on a child process. Prints why a call fails and what would help, and returns 1.
  * Otherwise it returns 0, and prints the reason if runs may not repeat here. */

@@ -1,9 +1,9 @@
-#include "supervisor/main/dump.h"
+#include "sim/supervisor/main/dump.h"
 
-#include "supervisor/files/tree.h"
-#include "supervisor/tracee/core_file.h"
-#include "supervisor/tracee/notes.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/files/tree.h"
+#include "sim/supervisor/tracee/core_file.h"
+#include "sim/supervisor/tracee/notes.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <ctype.h>
 #include <errno.h>

@@ -1,11 +1,11 @@
-#include "supervisor/main/launch.h"
+#include "sim/supervisor/main/launch.h"
 
 #include "base/system.h"
 #include "node/statement.h"
-#include "supervisor/main/call_table.h"
-#include "supervisor/scheduler/threads.h"
-#include "supervisor/tracee/tracee.h"
-#include "supervisor/tracee/watchdog.h"
+#include "sim/supervisor/main/call_table.h"
+#include "sim/supervisor/scheduler/threads.h"
+#include "sim/supervisor/tracee/tracee.h"
+#include "sim/supervisor/tracee/watchdog.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,6 +1,6 @@
 /* launch.h - starts the program of a node under ptrace. */
-#ifndef HEARSAY_SUPERVISOR_MAIN_LAUNCH_H
-#define HEARSAY_SUPERVISOR_MAIN_LAUNCH_H
+#ifndef HEARSAY_SIM_SUPERVISOR_MAIN_LAUNCH_H
+#define HEARSAY_SIM_SUPERVISOR_MAIN_LAUNCH_H
 
 /* Starts words[0], from PATH if its name has no slash, and makes it the node's first process. It
  * stays stopped until the scheduler runs it. */

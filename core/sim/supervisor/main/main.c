@@ -8,9 +8,9 @@
  * their work. No process outlives the simulator either way: the kernel kills the engine when the
  * simulator ends, each supervisor when the engine ends, and each program when its supervisor ends. */
 #include "base/system.h"
-#include "supervisor/main/check.h"
-#include "supervisor/main/placement.h"
-#include "supervisor/main/turns.h"
+#include "sim/supervisor/main/check.h"
+#include "sim/supervisor/main/placement.h"
+#include "sim/supervisor/main/turns.h"
 
 #include <errno.h>
 #include <fcntl.h>

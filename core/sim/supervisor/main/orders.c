@@ -1,7 +1,7 @@
-#include "supervisor/main/orders.h"
+#include "sim/supervisor/main/orders.h"
 
-#include "supervisor/net/segment.h"
-#include "supervisor/tracee/node.h"
+#include "sim/supervisor/net/segment.h"
+#include "sim/supervisor/tracee/node.h"
 #include "wire/json_read.h"
 
 #include <stdlib.h>

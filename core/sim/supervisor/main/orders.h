@@ -17,8 +17,8 @@
  *                   the same until `sync`; "prepare", the files go to the image when the program
  *                   succeeds; or "client", the program reads requests from stdin, and its stdout
  *                   has the replies */
-#ifndef HEARSAY_SUPERVISOR_MAIN_ORDERS_H
-#define HEARSAY_SUPERVISOR_MAIN_ORDERS_H
+#ifndef HEARSAY_SIM_SUPERVISOR_MAIN_ORDERS_H
+#define HEARSAY_SIM_SUPERVISOR_MAIN_ORDERS_H
 
 #include "base/bytes.h"
 

@@ -1,6 +1,6 @@
-#include "supervisor/main/placement.h"
+#include "sim/supervisor/main/placement.h"
 
-#include "supervisor/tracee/node.h"
+#include "sim/supervisor/tracee/node.h"
 
 #include <sched.h>
 

@@ -1,8 +1,8 @@
-#include "supervisor/main/rerun.h"
+#include "sim/supervisor/main/rerun.h"
 
 #include "base/hash.h"
-#include "supervisor/scheduler/spinning.h"
-#include "turn/turn.h"
+#include "sim/supervisor/scheduler/spinning.h"
+#include "sim/turn/turn.h"
 
 enum { MAX_RECORDED_BYTES = 32 << 20 };
 

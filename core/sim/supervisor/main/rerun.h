@@ -3,8 +3,8 @@
  * We learn that a thread spins only after it has spun for some real time. If it counts its tries,
  * its state is then not repeatable. But a node's behaviour depends only on its turns. So we record
  * them, replay them all, and this time single-step that thread: see scheduler/spinning.h. */
-#ifndef HEARSAY_SUPERVISOR_MAIN_RERUN_H
-#define HEARSAY_SUPERVISOR_MAIN_RERUN_H
+#ifndef HEARSAY_SIM_SUPERVISOR_MAIN_RERUN_H
+#define HEARSAY_SIM_SUPERVISOR_MAIN_RERUN_H
 
 #include "base/bytes.h"
 

@@ -1,7 +1,7 @@
-#include "supervisor/main/restarts.h"
+#include "sim/supervisor/main/restarts.h"
 
-#include "supervisor/scheduler/threads.h"
-#include "supervisor/tracee/exits.h"
+#include "sim/supervisor/scheduler/threads.h"
+#include "sim/supervisor/tracee/exits.h"
 
 #include <signal.h>
 

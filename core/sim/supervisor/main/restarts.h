@@ -1,8 +1,8 @@
 /* restarts.h - starts a server's program again when it has ended, as systemd does. */
-#ifndef HEARSAY_SUPERVISOR_MAIN_RESTARTS_H
-#define HEARSAY_SUPERVISOR_MAIN_RESTARTS_H
+#ifndef HEARSAY_SIM_SUPERVISOR_MAIN_RESTARTS_H
+#define HEARSAY_SIM_SUPERVISOR_MAIN_RESTARTS_H
 
-#include "supervisor/main/launch.h"
+#include "sim/supervisor/main/launch.h"
 
 /* Replaces node.root, which has ended, and kills the processes that it has left. The new program
  * waits 100 ms. That doubles, up to 1.6 s, while it keeps ending within a second. */

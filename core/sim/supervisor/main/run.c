@@ -1,16 +1,16 @@
-#include "supervisor/main/run.h"
+#include "sim/supervisor/main/run.h"
 
-#include "supervisor/calls/calls.h"
-#include "supervisor/files/reopen.h"
-#include "supervisor/files/watches.h"
-#include "supervisor/main/call_table.h"
-#include "supervisor/net/net.h"
-#include "supervisor/scheduler/descriptors.h"
-#include "supervisor/scheduler/schedule.h"
-#include "supervisor/scheduler/shortcuts.h"
-#include "supervisor/scheduler/threads.h"
-#include "supervisor/tracee/inject.h"
-#include "supervisor/tracee/processor.h"
+#include "sim/supervisor/calls/calls.h"
+#include "sim/supervisor/files/reopen.h"
+#include "sim/supervisor/files/watches.h"
+#include "sim/supervisor/main/call_table.h"
+#include "sim/supervisor/net/net.h"
+#include "sim/supervisor/scheduler/descriptors.h"
+#include "sim/supervisor/scheduler/schedule.h"
+#include "sim/supervisor/scheduler/shortcuts.h"
+#include "sim/supervisor/scheduler/threads.h"
+#include "sim/supervisor/tracee/inject.h"
+#include "sim/supervisor/tracee/processor.h"
 
 #include <sys/syscall.h>
 

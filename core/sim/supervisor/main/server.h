@@ -1,6 +1,6 @@
 /* server.h - starts the programs of a server when its init comes: see orders.h. */
-#ifndef HEARSAY_SUPERVISOR_MAIN_SERVER_H
-#define HEARSAY_SUPERVISOR_MAIN_SERVER_H
+#ifndef HEARSAY_SIM_SUPERVISOR_MAIN_SERVER_H
+#define HEARSAY_SIM_SUPERVISOR_MAIN_SERVER_H
 
 #include "base/bytes.h"
 

@@ -1,8 +1,8 @@
-#include "supervisor/main/shutdown.h"
+#include "sim/supervisor/main/shutdown.h"
 
-#include "supervisor/scheduler/threads.h"
-#include "supervisor/tracee/exits.h"
-#include "supervisor/tracee/notes.h"
+#include "sim/supervisor/scheduler/threads.h"
+#include "sim/supervisor/tracee/exits.h"
+#include "sim/supervisor/tracee/notes.h"
 
 #include <signal.h>
 

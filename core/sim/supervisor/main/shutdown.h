@@ -1,7 +1,7 @@
 /* shutdown.h - asks a server's programs to end, as systemd and Docker do. The simulator times the
  * grace period, and kills the node when it ends. */
-#ifndef HEARSAY_SUPERVISOR_MAIN_SHUTDOWN_H
-#define HEARSAY_SUPERVISOR_MAIN_SHUTDOWN_H
+#ifndef HEARSAY_SIM_SUPERVISOR_MAIN_SHUTDOWN_H
+#define HEARSAY_SIM_SUPERVISOR_MAIN_SHUTDOWN_H
 
 /* Sends SIGTERM to each program, but not to the shell that started it. A process that outlives its
  * program gets SIGTERM when that program ends. */

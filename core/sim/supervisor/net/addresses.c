@@ -1,9 +1,9 @@
-#include "supervisor/net/addresses.h"
+#include "sim/supervisor/net/addresses.h"
 
-#include "supervisor/net/hosts.h"
-#include "supervisor/net/interfaces.h"
-#include "supervisor/net/options.h"
-#include "supervisor/tracee/notes.h"
+#include "sim/supervisor/net/hosts.h"
+#include "sim/supervisor/net/interfaces.h"
+#include "sim/supervisor/net/options.h"
+#include "sim/supervisor/tracee/notes.h"
 
 #include <arpa/inet.h>
 #include <errno.h>

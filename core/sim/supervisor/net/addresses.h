@@ -1,9 +1,9 @@
 /* addresses.h - socket addresses and other values in the program's memory. */
-#ifndef HEARSAY_SUPERVISOR_NET_ADDRESSES_H
-#define HEARSAY_SUPERVISOR_NET_ADDRESSES_H
+#ifndef HEARSAY_SIM_SUPERVISOR_NET_ADDRESSES_H
+#define HEARSAY_SIM_SUPERVISOR_NET_ADDRESSES_H
 
-#include "supervisor/net/sock.h"
-#include "supervisor/requests/region.h"
+#include "sim/supervisor/net/sock.h"
+#include "sim/supervisor/requests/region.h"
 
 #include <netinet/in.h>
 

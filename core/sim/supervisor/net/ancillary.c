@@ -1,11 +1,11 @@
-#include "supervisor/net/ancillary.h"
+#include "sim/supervisor/net/ancillary.h"
 
-#include "supervisor/net/addresses.h"
-#include "supervisor/net/hosts.h"
-#include "supervisor/net/interfaces.h"
-#include "supervisor/net/options.h"
-#include "supervisor/requests/message.h"
-#include "supervisor/tracee/notes.h"
+#include "sim/supervisor/net/addresses.h"
+#include "sim/supervisor/net/hosts.h"
+#include "sim/supervisor/net/interfaces.h"
+#include "sim/supervisor/net/options.h"
+#include "sim/supervisor/requests/message.h"
+#include "sim/supervisor/tracee/notes.h"
 
 #include <errno.h>
 #include <linux/errqueue.h>

@@ -1,9 +1,9 @@
 /* ancillary.h - the control messages of TCP and UDP, such as IP_PKTINFO. */
-#ifndef HEARSAY_SUPERVISOR_NET_ANCILLARY_H
-#define HEARSAY_SUPERVISOR_NET_ANCILLARY_H
+#ifndef HEARSAY_SIM_SUPERVISOR_NET_ANCILLARY_H
+#define HEARSAY_SIM_SUPERVISOR_NET_ANCILLARY_H
 
-#include "supervisor/net/sock.h"
-#include "supervisor/requests/transfer.h"
+#include "sim/supervisor/net/sock.h"
+#include "sim/supervisor/requests/transfer.h"
 
 /* Applies the control messages of a send to its datagram `g`. UDP_SEGMENT sets `split_bytes`, the
  * size of the pieces into which the datagram is split. Returns 0, or -errno. */

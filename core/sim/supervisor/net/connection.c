@@ -1,8 +1,8 @@
-#include "supervisor/net/connection.h"
+#include "sim/supervisor/net/connection.h"
 
-#include "supervisor/net/options.h"
-#include "supervisor/net/pair.h"
-#include "supervisor/scheduler/shortcuts.h"
+#include "sim/supervisor/net/options.h"
+#include "sim/supervisor/net/pair.h"
+#include "sim/supervisor/scheduler/shortcuts.h"
 
 int64_t connection_limit(const struct sock *s)
 {

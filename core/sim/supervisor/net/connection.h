@@ -1,8 +1,8 @@
 /* connection.h - what all parts of TCP share: the segments and the end of a connection. */
-#ifndef HEARSAY_SUPERVISOR_NET_CONNECTION_H
-#define HEARSAY_SUPERVISOR_NET_CONNECTION_H
+#ifndef HEARSAY_SIM_SUPERVISOR_NET_CONNECTION_H
+#define HEARSAY_SIM_SUPERVISOR_NET_CONNECTION_H
 
-#include "supervisor/net/sock.h"
+#include "sim/supervisor/net/sock.h"
 
 /* Returns the position in the peer's stream up to which the socket has room: the end of its receive
  * window. */

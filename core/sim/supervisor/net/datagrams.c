@@ -1,13 +1,13 @@
-#include "supervisor/net/datagrams.h"
+#include "sim/supervisor/net/datagrams.h"
 
-#include "supervisor/files/streams.h"
-#include "supervisor/net/addresses.h"
-#include "supervisor/net/ancillary.h"
-#include "supervisor/net/hosts.h"
-#include "supervisor/net/interfaces.h"
-#include "supervisor/net/options.h"
-#include "supervisor/net/pair.h"
-#include "supervisor/net/ports.h"
+#include "sim/supervisor/files/streams.h"
+#include "sim/supervisor/net/addresses.h"
+#include "sim/supervisor/net/ancillary.h"
+#include "sim/supervisor/net/hosts.h"
+#include "sim/supervisor/net/interfaces.h"
+#include "sim/supervisor/net/options.h"
+#include "sim/supervisor/net/pair.h"
+#include "sim/supervisor/net/ports.h"
 
 #include <errno.h>
 #include <stdlib.h>

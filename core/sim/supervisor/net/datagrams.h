@@ -1,10 +1,10 @@
 /* datagrams.h - UDP, and the transfers of a netlink socket. A socket's datagrams wait in its queue,
  * and its pair is readable while it has any. */
-#ifndef HEARSAY_SUPERVISOR_NET_DATAGRAMS_H
-#define HEARSAY_SUPERVISOR_NET_DATAGRAMS_H
+#ifndef HEARSAY_SIM_SUPERVISOR_NET_DATAGRAMS_H
+#define HEARSAY_SIM_SUPERVISOR_NET_DATAGRAMS_H
 
-#include "supervisor/net/sock.h"
-#include "supervisor/requests/transfer.h"
+#include "sim/supervisor/net/sock.h"
+#include "sim/supervisor/requests/transfer.h"
 
 /* Handles an arriving datagram, or a notice that a datagram was refused. */
 void datagrams_take(const struct segment *g);

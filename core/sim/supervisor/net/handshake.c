@@ -1,11 +1,11 @@
-#include "supervisor/net/handshake.h"
+#include "sim/supervisor/net/handshake.h"
 
-#include "supervisor/net/connection.h"
-#include "supervisor/net/hosts.h"
-#include "supervisor/net/options.h"
-#include "supervisor/net/outflow.h"
-#include "supervisor/net/pair.h"
-#include "supervisor/net/ports.h"
+#include "sim/supervisor/net/connection.h"
+#include "sim/supervisor/net/hosts.h"
+#include "sim/supervisor/net/options.h"
+#include "sim/supervisor/net/outflow.h"
+#include "sim/supervisor/net/pair.h"
+#include "sim/supervisor/net/ports.h"
 
 #include <errno.h>
 

@@ -1,9 +1,9 @@
 /* handshake.h - opens a connection in three steps, as TCP does. A client of the simulation needs
  * only two steps, since its segments are never lost or repeated. */
-#ifndef HEARSAY_SUPERVISOR_NET_HANDSHAKE_H
-#define HEARSAY_SUPERVISOR_NET_HANDSHAKE_H
+#ifndef HEARSAY_SIM_SUPERVISOR_NET_HANDSHAKE_H
+#define HEARSAY_SIM_SUPERVISOR_NET_HANDSHAKE_H
 
-#include "supervisor/net/sock.h"
+#include "sim/supervisor/net/sock.h"
 
 /* Begins to connect a socket that has its addresses. */
 void handshake_begin(struct sock *s, int copy);

@@ -1,6 +1,6 @@
-#include "supervisor/net/hosts.h"
+#include "sim/supervisor/net/hosts.h"
 
-#include "supervisor/tracee/node.h"
+#include "sim/supervisor/tracee/node.h"
 
 #include <netinet/in.h>
 #include <stdio.h>

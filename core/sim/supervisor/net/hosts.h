@@ -5,8 +5,8 @@
  *   127.2.0.0+k the client called ck
  *
  * Addresses are in the byte order of the processor. */
-#ifndef HEARSAY_SUPERVISOR_NET_HOSTS_H
-#define HEARSAY_SUPERVISOR_NET_HOSTS_H
+#ifndef HEARSAY_SIM_SUPERVISOR_NET_HOSTS_H
+#define HEARSAY_SIM_SUPERVISOR_NET_HOSTS_H
 
 #include "base/bytes.h"
 

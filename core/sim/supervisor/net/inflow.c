@@ -1,9 +1,9 @@
-#include "supervisor/net/inflow.h"
+#include "sim/supervisor/net/inflow.h"
 
-#include "supervisor/net/connection.h"
-#include "supervisor/net/hosts.h"
-#include "supervisor/net/options.h"
-#include "supervisor/net/pair.h"
+#include "sim/supervisor/net/connection.h"
+#include "sim/supervisor/net/hosts.h"
+#include "sim/supervisor/net/options.h"
+#include "sim/supervisor/net/pair.h"
 
 #include <linux/sockios.h>
 #include <stdlib.h>

@@ -1,9 +1,9 @@
 /* inflow.h - the stream that a connection receives: segments are put in order, acknowledged, and
  * handed to the program. */
-#ifndef HEARSAY_SUPERVISOR_NET_INFLOW_H
-#define HEARSAY_SUPERVISOR_NET_INFLOW_H
+#ifndef HEARSAY_SIM_SUPERVISOR_NET_INFLOW_H
+#define HEARSAY_SIM_SUPERVISOR_NET_INFLOW_H
 
-#include "supervisor/net/sock.h"
+#include "sim/supervisor/net/sock.h"
 
 /* Takes a segment with data, or a FIN. */
 void inflow_take(struct sock *s, const struct segment *g);

@@ -1,9 +1,9 @@
-#include "supervisor/net/interfaces.h"
+#include "sim/supervisor/net/interfaces.h"
 
-#include "supervisor/net/hosts.h"
-#include "supervisor/net/pair.h"
-#include "supervisor/tracee/notes.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/net/hosts.h"
+#include "sim/supervisor/net/pair.h"
+#include "sim/supervisor/tracee/notes.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <linux/rtnetlink.h>

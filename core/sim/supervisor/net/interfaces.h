@@ -1,9 +1,9 @@
 /* interfaces.h - what a program learns of its host: the node's name, and two interfaces. `lo` has
  * 127.0.0.1, and `eth0` has the node's address. The list of routes is empty. */
-#ifndef HEARSAY_SUPERVISOR_NET_INTERFACES_H
-#define HEARSAY_SUPERVISOR_NET_INTERFACES_H
+#ifndef HEARSAY_SIM_SUPERVISOR_NET_INTERFACES_H
+#define HEARSAY_SIM_SUPERVISOR_NET_INTERFACES_H
 
-#include "supervisor/net/sock.h"
+#include "sim/supervisor/net/sock.h"
 
 enum { INTERFACE_LOOPBACK = 1, INTERFACE_ETHERNET, INTERFACES = 2 };
 

@@ -1,15 +1,15 @@
-#include "supervisor/net/net.h"
+#include "sim/supervisor/net/net.h"
 
-#include "supervisor/files/proc.h"
-#include "supervisor/net/connection.h"
-#include "supervisor/net/datagrams.h"
-#include "supervisor/net/hosts.h"
-#include "supervisor/net/pair.h"
-#include "supervisor/net/ports.h"
-#include "supervisor/net/resets.h"
-#include "supervisor/net/status.h"
-#include "supervisor/net/tcp.h"
-#include "supervisor/scheduler/schedule.h"
+#include "sim/supervisor/files/proc.h"
+#include "sim/supervisor/net/connection.h"
+#include "sim/supervisor/net/datagrams.h"
+#include "sim/supervisor/net/hosts.h"
+#include "sim/supervisor/net/pair.h"
+#include "sim/supervisor/net/ports.h"
+#include "sim/supervisor/net/resets.h"
+#include "sim/supervisor/net/status.h"
+#include "sim/supervisor/net/tcp.h"
+#include "sim/supervisor/scheduler/schedule.h"
 
 #include <netinet/in.h>
 #include <stdlib.h>

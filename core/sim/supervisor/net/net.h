@@ -3,10 +3,10 @@
  * The program never gets a real network socket (pair.h). What it sends travels as messages of the
  * simulator (segment.h). This code acts as the node's kernel, so it keeps running while the program
  * is paused, and after the program was killed. */
-#ifndef HEARSAY_SUPERVISOR_NET_NET_H
-#define HEARSAY_SUPERVISOR_NET_NET_H
+#ifndef HEARSAY_SIM_SUPERVISOR_NET_NET_H
+#define HEARSAY_SIM_SUPERVISOR_NET_NET_H
 
-#include "supervisor/tracee/node.h"
+#include "sim/supervisor/tracee/node.h"
 
 /* Forgets all sockets without notifying their peers, as a power failure does. */
 void net_reset(int is_new_run);

@@ -1,15 +1,15 @@
-#include "supervisor/net/option_calls.h"
+#include "sim/supervisor/net/option_calls.h"
 
-#include "supervisor/net/addresses.h"
-#include "supervisor/net/datagrams.h"
-#include "supervisor/net/inflow.h"
-#include "supervisor/net/interfaces.h"
-#include "supervisor/net/options.h"
-#include "supervisor/net/pair.h"
-#include "supervisor/net/status.h"
-#include "supervisor/net/tcp.h"
-#include "supervisor/scheduler/shortcuts.h"
-#include "supervisor/tracee/notes.h"
+#include "sim/supervisor/net/addresses.h"
+#include "sim/supervisor/net/datagrams.h"
+#include "sim/supervisor/net/inflow.h"
+#include "sim/supervisor/net/interfaces.h"
+#include "sim/supervisor/net/options.h"
+#include "sim/supervisor/net/pair.h"
+#include "sim/supervisor/net/status.h"
+#include "sim/supervisor/net/tcp.h"
+#include "sim/supervisor/scheduler/shortcuts.h"
+#include "sim/supervisor/tracee/notes.h"
 
 #include <errno.h>
 #include <linux/netlink.h>

@@ -1,9 +1,9 @@
 /* option_calls.h - setsockopt and getsockopt on a network socket. */
-#ifndef HEARSAY_SUPERVISOR_NET_OPTION_CALLS_H
-#define HEARSAY_SUPERVISOR_NET_OPTION_CALLS_H
+#ifndef HEARSAY_SIM_SUPERVISOR_NET_OPTION_CALLS_H
+#define HEARSAY_SIM_SUPERVISOR_NET_OPTION_CALLS_H
 
-#include "supervisor/net/sock.h"
-#include "supervisor/requests/region.h"
+#include "sim/supervisor/net/sock.h"
+#include "sim/supervisor/requests/region.h"
 
 struct option_request {
   int level, name;

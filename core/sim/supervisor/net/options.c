@@ -1,6 +1,6 @@
-#include "supervisor/net/options.h"
+#include "sim/supervisor/net/options.h"
 
-#include "supervisor/tracee/notes.h"
+#include "sim/supervisor/tracee/notes.h"
 
 #include <errno.h>
 #include <limits.h>

@@ -2,10 +2,10 @@
  *
  * It follows socket(7), ip(7), tcp(7), udp(7) and the headers of Linux 6.1. An option with a value that
  * is no plain number, or that tells the state of a socket, is in option_calls.c. */
-#ifndef HEARSAY_SUPERVISOR_NET_OPTIONS_H
-#define HEARSAY_SUPERVISOR_NET_OPTIONS_H
+#ifndef HEARSAY_SIM_SUPERVISOR_NET_OPTIONS_H
+#define HEARSAY_SIM_SUPERVISOR_NET_OPTIONS_H
 
-#include "supervisor/net/sock.h"
+#include "sim/supervisor/net/sock.h"
 
 enum { OPTIONS_USUAL_TTL = 64, OPTIONS_MAX_WINDOW = 256 << 10 };
 

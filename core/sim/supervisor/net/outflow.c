@@ -1,8 +1,8 @@
-#include "supervisor/net/outflow.h"
+#include "sim/supervisor/net/outflow.h"
 
-#include "supervisor/net/connection.h"
-#include "supervisor/net/hosts.h"
-#include "supervisor/net/options.h"
+#include "sim/supervisor/net/connection.h"
+#include "sim/supervisor/net/hosts.h"
+#include "sim/supervisor/net/options.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -3,10 +3,10 @@
  * There is no congestion control. Only a time-out causes a retransmission, and then all
  * unacknowledged segments are sent again. Nothing is lost on the way to a client, so clients
  * acknowledge nothing. */
-#ifndef HEARSAY_SUPERVISOR_NET_OUTFLOW_H
-#define HEARSAY_SUPERVISOR_NET_OUTFLOW_H
+#ifndef HEARSAY_SIM_SUPERVISOR_NET_OUTFLOW_H
+#define HEARSAY_SIM_SUPERVISOR_NET_OUTFLOW_H
 
-#include "supervisor/net/sock.h"
+#include "sim/supervisor/net/sock.h"
 
 /* Moves the bytes that the program has written from the pair into s->out. It stops when the send
  * buffer is full, unless `takes_all` is set. */

@@ -1,10 +1,10 @@
-#include "supervisor/net/pair.h"
+#include "sim/supervisor/net/pair.h"
 
-#include "supervisor/net/options.h"
-#include "supervisor/scheduler/descriptors.h"
-#include "supervisor/tracee/inject.h"
-#include "supervisor/tracee/shared_pages.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/net/options.h"
+#include "sim/supervisor/scheduler/descriptors.h"
+#include "sim/supervisor/tracee/inject.h"
+#include "sim/supervisor/tracee/shared_pages.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -3,10 +3,10 @@
  *
  * The bytes of a connection flow through the pair. Other sockets use it only to become readable.
  * `copy` is our copy of the program's end. */
-#ifndef HEARSAY_SUPERVISOR_NET_PAIR_H
-#define HEARSAY_SUPERVISOR_NET_PAIR_H
+#ifndef HEARSAY_SIM_SUPERVISOR_NET_PAIR_H
+#define HEARSAY_SIM_SUPERVISOR_NET_PAIR_H
 
-#include "supervisor/net/sock.h"
+#include "sim/supervisor/net/sock.h"
 
 /* Gives the program its end, with the flags of socket(). Returns the descriptor, or -errno. */
 long pair_open(struct thread *t, struct sock *s, long flags);

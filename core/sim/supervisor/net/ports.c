@@ -1,8 +1,8 @@
-#include "supervisor/net/ports.h"
+#include "sim/supervisor/net/ports.h"
 
 #include "base/hash.h"
-#include "supervisor/net/interfaces.h"
-#include "supervisor/net/options.h"
+#include "sim/supervisor/net/interfaces.h"
+#include "sim/supervisor/net/options.h"
 
 #include <errno.h>
 

@@ -1,8 +1,8 @@
 /* ports.h - which socket has which port. */
-#ifndef HEARSAY_SUPERVISOR_NET_PORTS_H
-#define HEARSAY_SUPERVISOR_NET_PORTS_H
+#ifndef HEARSAY_SIM_SUPERVISOR_NET_PORTS_H
+#define HEARSAY_SIM_SUPERVISOR_NET_PORTS_H
 
-#include "supervisor/net/sock.h"
+#include "sim/supervisor/net/sock.h"
 
 /* Restarts the sequence of ephemeral ports, so that each run assigns the same ports. */
 void ports_reset(void);

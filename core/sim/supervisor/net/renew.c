@@ -1,10 +1,10 @@
-#include "supervisor/net/renew.h"
+#include "sim/supervisor/net/renew.h"
 
-#include "supervisor/net/connection.h"
-#include "supervisor/net/pair.h"
-#include "supervisor/tracee/inject.h"
-#include "supervisor/tracee/shared_pages.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/net/connection.h"
+#include "sim/supervisor/net/pair.h"
+#include "sim/supervisor/tracee/inject.h"
+#include "sim/supervisor/tracee/shared_pages.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <fcntl.h>
 #include <stdio.h>

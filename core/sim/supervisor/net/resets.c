@@ -1,8 +1,8 @@
-#include "supervisor/net/resets.h"
+#include "sim/supervisor/net/resets.h"
 
-#include "supervisor/net/connection.h"
-#include "supervisor/net/hosts.h"
-#include "supervisor/tracee/notes.h"
+#include "sim/supervisor/net/connection.h"
+#include "sim/supervisor/net/hosts.h"
+#include "sim/supervisor/tracee/notes.h"
 
 #include <errno.h>
 

@@ -3,10 +3,10 @@
  *
  * A reset replaces a reply, so the request has been executed, but its sender cannot know that. A
  * reply is any data from the side that accepted the connection. */
-#ifndef HEARSAY_SUPERVISOR_NET_RESETS_H
-#define HEARSAY_SUPERVISOR_NET_RESETS_H
+#ifndef HEARSAY_SIM_SUPERVISOR_NET_RESETS_H
+#define HEARSAY_SIM_SUPERVISOR_NET_RESETS_H
 
-#include "supervisor/net/sock.h"
+#include "sim/supervisor/net/sock.h"
 
 /* From now on, each open connection loses its next reply. A connection that opens later loses one
  * of its first few replies, so that a retry can succeed. */

@@ -1,7 +1,7 @@
-#include "supervisor/net/segment.h"
+#include "sim/supervisor/net/segment.h"
 
-#include "supervisor/net/hosts.h"
-#include "supervisor/tracee/node.h"
+#include "sim/supervisor/net/hosts.h"
+#include "sim/supervisor/tracee/node.h"
 #include "wire/json_read.h"
 #include "wire/json_write.h"
 

@@ -4,8 +4,8 @@
  *
  * The body has the fields of struct segment that are not 0. In `data`, % and the bytes outside of
  * printable ASCII are written as %XX. lua/sim/server/segments.lua is the clients' side. */
-#ifndef HEARSAY_SUPERVISOR_NET_SEGMENT_H
-#define HEARSAY_SUPERVISOR_NET_SEGMENT_H
+#ifndef HEARSAY_SIM_SUPERVISOR_NET_SEGMENT_H
+#define HEARSAY_SIM_SUPERVISOR_NET_SEGMENT_H
 
 #include "base/bytes.h"
 

@@ -1,6 +1,6 @@
-#include "supervisor/net/sock.h"
+#include "sim/supervisor/net/sock.h"
 
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -1,9 +1,9 @@
 /* sock.h - a socket of a server, and the table of all of them. */
-#ifndef HEARSAY_SUPERVISOR_NET_SOCK_H
-#define HEARSAY_SUPERVISOR_NET_SOCK_H
+#ifndef HEARSAY_SIM_SUPERVISOR_NET_SOCK_H
+#define HEARSAY_SIM_SUPERVISOR_NET_SOCK_H
 
-#include "supervisor/net/segment.h"
-#include "supervisor/tracee/node.h"
+#include "sim/supervisor/net/segment.h"
+#include "sim/supervisor/tracee/node.h"
 
 #include <sys/socket.h>
 #include <sys/time.h>

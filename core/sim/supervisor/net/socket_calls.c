@@ -1,16 +1,16 @@
-#include "supervisor/net/socket_calls.h"
+#include "sim/supervisor/net/socket_calls.h"
 
-#include "supervisor/net/addresses.h"
-#include "supervisor/net/connection.h"
-#include "supervisor/net/datagrams.h"
-#include "supervisor/net/hosts.h"
-#include "supervisor/net/inflow.h"
-#include "supervisor/net/net.h"
-#include "supervisor/net/options.h"
-#include "supervisor/net/pair.h"
-#include "supervisor/net/ports.h"
-#include "supervisor/net/tcp_calls.h"
-#include "supervisor/tracee/notes.h"
+#include "sim/supervisor/net/addresses.h"
+#include "sim/supervisor/net/connection.h"
+#include "sim/supervisor/net/datagrams.h"
+#include "sim/supervisor/net/hosts.h"
+#include "sim/supervisor/net/inflow.h"
+#include "sim/supervisor/net/net.h"
+#include "sim/supervisor/net/options.h"
+#include "sim/supervisor/net/pair.h"
+#include "sim/supervisor/net/ports.h"
+#include "sim/supervisor/net/tcp_calls.h"
+#include "sim/supervisor/tracee/notes.h"
 
 #include <errno.h>
 #include <linux/netlink.h>

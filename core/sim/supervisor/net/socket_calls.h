@@ -1,11 +1,11 @@
 /* socket_calls.h - the handlers of a server's socket calls that are common to TCP, UDP and
  * netlink. */
-#ifndef HEARSAY_SUPERVISOR_NET_SOCKET_CALLS_H
-#define HEARSAY_SUPERVISOR_NET_SOCKET_CALLS_H
+#ifndef HEARSAY_SIM_SUPERVISOR_NET_SOCKET_CALLS_H
+#define HEARSAY_SIM_SUPERVISOR_NET_SOCKET_CALLS_H
 
-#include "supervisor/net/sock.h"
-#include "supervisor/requests/transfer.h"
-#include "supervisor/scheduler/descriptors.h"
+#include "sim/supervisor/net/sock.h"
+#include "sim/supervisor/requests/transfer.h"
+#include "sim/supervisor/scheduler/descriptors.h"
 
 /* Returns the network socket behind a descriptor of the thread's call, or NULL. */
 struct sock *socket_calls_find(const struct thread *t, const struct descriptor *d);

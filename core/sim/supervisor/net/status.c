@@ -1,11 +1,11 @@
-#include "supervisor/net/status.h"
+#include "sim/supervisor/net/status.h"
 
-#include "supervisor/files/inodes.h"
-#include "supervisor/net/inflow.h"
-#include "supervisor/net/interfaces.h"
-#include "supervisor/net/options.h"
-#include "supervisor/net/outflow.h"
-#include "supervisor/net/pair.h"
+#include "sim/supervisor/files/inodes.h"
+#include "sim/supervisor/net/inflow.h"
+#include "sim/supervisor/net/interfaces.h"
+#include "sim/supervisor/net/options.h"
+#include "sim/supervisor/net/outflow.h"
+#include "sim/supervisor/net/pair.h"
 
 #include <linux/tcp.h>
 #include <netinet/in.h>

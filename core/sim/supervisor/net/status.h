@@ -1,8 +1,8 @@
 /* status.h - the state of sockets as Linux reports it, in TCP_INFO and /proc/net. */
-#ifndef HEARSAY_SUPERVISOR_NET_STATUS_H
-#define HEARSAY_SUPERVISOR_NET_STATUS_H
+#ifndef HEARSAY_SIM_SUPERVISOR_NET_STATUS_H
+#define HEARSAY_SIM_SUPERVISOR_NET_STATUS_H
 
-#include "supervisor/net/sock.h"
+#include "sim/supervisor/net/sock.h"
 
 /* Returns the most data that one packet of a connection would have. */
 int status_segment_bytes(const struct sock *s);

@@ -1,13 +1,13 @@
-#include "supervisor/net/tcp.h"
+#include "sim/supervisor/net/tcp.h"
 
-#include "supervisor/net/connection.h"
-#include "supervisor/net/handshake.h"
-#include "supervisor/net/hosts.h"
-#include "supervisor/net/inflow.h"
-#include "supervisor/net/options.h"
-#include "supervisor/net/outflow.h"
-#include "supervisor/net/pair.h"
-#include "supervisor/net/resets.h"
+#include "sim/supervisor/net/connection.h"
+#include "sim/supervisor/net/handshake.h"
+#include "sim/supervisor/net/hosts.h"
+#include "sim/supervisor/net/inflow.h"
+#include "sim/supervisor/net/options.h"
+#include "sim/supervisor/net/outflow.h"
+#include "sim/supervisor/net/pair.h"
+#include "sim/supervisor/net/resets.h"
 
 #include <errno.h>
 #include <sys/epoll.h>

@@ -1,8 +1,8 @@
 /* tcp.h - the life of a TCP socket: its segments, its timers, and its close. */
-#ifndef HEARSAY_SUPERVISOR_NET_TCP_H
-#define HEARSAY_SUPERVISOR_NET_TCP_H
+#ifndef HEARSAY_SIM_SUPERVISOR_NET_TCP_H
+#define HEARSAY_SIM_SUPERVISOR_NET_TCP_H
 
-#include "supervisor/net/sock.h"
+#include "sim/supervisor/net/sock.h"
 
 /* Handles an incoming TCP segment. */
 void tcp_take(const struct segment *g);

@@ -1,11 +1,11 @@
 /* tcp_calls.h - the handlers of calls on a TCP socket. `copy` is our copy of its descriptor, which
  * the thread watches. */
-#ifndef HEARSAY_SUPERVISOR_NET_TCP_CALLS_H
-#define HEARSAY_SUPERVISOR_NET_TCP_CALLS_H
+#ifndef HEARSAY_SIM_SUPERVISOR_NET_TCP_CALLS_H
+#define HEARSAY_SIM_SUPERVISOR_NET_TCP_CALLS_H
 
-#include "supervisor/net/sock.h"
-#include "supervisor/requests/transfer.h"
-#include "supervisor/scheduler/descriptors.h"
+#include "sim/supervisor/net/sock.h"
+#include "sim/supervisor/requests/transfer.h"
+#include "sim/supervisor/scheduler/descriptors.h"
 
 long tcp_calls_listen(struct sock *s, int copy, unsigned backlog);
 long tcp_calls_accept(struct thread *t, struct sock *listener, int copy, struct region peer,

@@ -1,6 +1,6 @@
-#include "supervisor/requests/buffers.h"
+#include "sim/supervisor/requests/buffers.h"
 
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 

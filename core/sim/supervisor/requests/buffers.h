@@ -1,8 +1,8 @@
 /* buffers.h - the memory that a call reads into or writes from, whichever call it is. */
-#ifndef HEARSAY_SUPERVISOR_REQUESTS_BUFFERS_H
-#define HEARSAY_SUPERVISOR_REQUESTS_BUFFERS_H
+#ifndef HEARSAY_SIM_SUPERVISOR_REQUESTS_BUFFERS_H
+#define HEARSAY_SIM_SUPERVISOR_REQUESTS_BUFFERS_H
 
-#include "supervisor/tracee/node.h"
+#include "sim/supervisor/tracee/node.h"
 
 #include <limits.h>
 #include <sys/uio.h>

@@ -1,6 +1,6 @@
-#include "supervisor/requests/copying.h"
+#include "sim/supervisor/requests/copying.h"
 
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <sys/syscall.h>

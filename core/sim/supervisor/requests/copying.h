@@ -1,8 +1,8 @@
 /* copying.h - a call that copies from one descriptor to another. */
-#ifndef HEARSAY_SUPERVISOR_REQUESTS_COPYING_H
-#define HEARSAY_SUPERVISOR_REQUESTS_COPYING_H
+#ifndef HEARSAY_SIM_SUPERVISOR_REQUESTS_COPYING_H
+#define HEARSAY_SIM_SUPERVISOR_REQUESTS_COPYING_H
 
-#include "supervisor/scheduler/descriptors.h"
+#include "sim/supervisor/scheduler/descriptors.h"
 
 enum copying_kind { COPYING_SENDFILE, COPYING_SPLICE, COPYING_TEE, COPYING_FILE_RANGE };
 

@@ -1,8 +1,8 @@
-#include "supervisor/requests/message.h"
+#include "sim/supervisor/requests/message.h"
 
-#include "supervisor/tracee/processor.h"
-#include "supervisor/tracee/shared_pages.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/tracee/processor.h"
+#include "sim/supervisor/tracee/shared_pages.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <sys/syscall.h>

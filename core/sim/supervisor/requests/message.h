@@ -1,8 +1,8 @@
 /* message.h - what sendmsg and recvmsg have beside the data: control messages, flags and an address. */
-#ifndef HEARSAY_SUPERVISOR_REQUESTS_MESSAGE_H
-#define HEARSAY_SUPERVISOR_REQUESTS_MESSAGE_H
+#ifndef HEARSAY_SIM_SUPERVISOR_REQUESTS_MESSAGE_H
+#define HEARSAY_SIM_SUPERVISOR_REQUESTS_MESSAGE_H
 
-#include "supervisor/requests/transfer.h"
+#include "sim/supervisor/requests/transfer.h"
 
 #include <sys/socket.h>
 

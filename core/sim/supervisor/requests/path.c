@@ -1,6 +1,6 @@
-#include "supervisor/requests/path.h"
+#include "sim/supervisor/requests/path.h"
 
-#include "supervisor/tracee/new_calls.h"
+#include "sim/supervisor/tracee/new_calls.h"
 
 #include <fcntl.h>
 

@@ -1,8 +1,8 @@
 /* path.h - the file that a call refers to, by a path or by a descriptor. */
-#ifndef HEARSAY_SUPERVISOR_REQUESTS_PATH_H
-#define HEARSAY_SUPERVISOR_REQUESTS_PATH_H
+#ifndef HEARSAY_SIM_SUPERVISOR_REQUESTS_PATH_H
+#define HEARSAY_SIM_SUPERVISOR_REQUESTS_PATH_H
 
-#include "supervisor/tracee/node.h"
+#include "sim/supervisor/tracee/node.h"
 
 struct path_request {
   int fd;           /* the file, or the folder at which a relative path begins; or AT_FDCWD */

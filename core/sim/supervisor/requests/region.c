@@ -1,6 +1,6 @@
-#include "supervisor/requests/region.h"
+#include "sim/supervisor/requests/region.h"
 
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 

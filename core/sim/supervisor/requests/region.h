@@ -1,8 +1,8 @@
 /* region.h - a value of variable size in the program's memory, such as a socket address. */
-#ifndef HEARSAY_SUPERVISOR_REQUESTS_REGION_H
-#define HEARSAY_SUPERVISOR_REQUESTS_REGION_H
+#ifndef HEARSAY_SIM_SUPERVISOR_REQUESTS_REGION_H
+#define HEARSAY_SIM_SUPERVISOR_REQUESTS_REGION_H
 
-#include "supervisor/tracee/node.h"
+#include "sim/supervisor/tracee/node.h"
 
 struct region {
   long at;  /* the address of the value, or 0 if the call has none */

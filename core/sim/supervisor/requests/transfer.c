@@ -1,8 +1,8 @@
-#include "supervisor/requests/transfer.h"
+#include "sim/supervisor/requests/transfer.h"
 
-#include "supervisor/calls/calls.h"
-#include "supervisor/tracee/inject.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/calls/calls.h"
+#include "sim/supervisor/tracee/inject.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <sys/socket.h>

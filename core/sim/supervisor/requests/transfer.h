@@ -1,11 +1,11 @@
 /* transfer.h - a read, a write, a send or a receive, whichever call has asked for it.
  *
  * The table of calls names a decoder for each such call. The handlers see only struct transfer. */
-#ifndef HEARSAY_SUPERVISOR_REQUESTS_TRANSFER_H
-#define HEARSAY_SUPERVISOR_REQUESTS_TRANSFER_H
+#ifndef HEARSAY_SIM_SUPERVISOR_REQUESTS_TRANSFER_H
+#define HEARSAY_SIM_SUPERVISOR_REQUESTS_TRANSFER_H
 
-#include "supervisor/requests/buffers.h"
-#include "supervisor/requests/region.h"
+#include "sim/supervisor/requests/buffers.h"
+#include "sim/supervisor/requests/region.h"
 
 enum { TRANSFER_AT_POSITION = -1 };
 

@@ -1,6 +1,6 @@
-#include "supervisor/scheduler/descriptors.h"
+#include "sim/supervisor/scheduler/descriptors.h"
 
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -2,10 +2,10 @@
  *
  * A thread that waits for descriptors stays at its stop, and we poll copies of them. So there is no
  * table of descriptors here, and pipes, eventfd and epoll are the kernel's own. */
-#ifndef HEARSAY_SUPERVISOR_SCHEDULER_DESCRIPTORS_H
-#define HEARSAY_SUPERVISOR_SCHEDULER_DESCRIPTORS_H
+#ifndef HEARSAY_SIM_SUPERVISOR_SCHEDULER_DESCRIPTORS_H
+#define HEARSAY_SIM_SUPERVISOR_SCHEDULER_DESCRIPTORS_H
 
-#include "supervisor/tracee/node.h"
+#include "sim/supervisor/tracee/node.h"
 
 #include <sys/stat.h>
 

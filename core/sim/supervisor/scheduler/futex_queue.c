@@ -1,7 +1,7 @@
-#include "supervisor/scheduler/futex_queue.h"
+#include "sim/supervisor/scheduler/futex_queue.h"
 
 #include "base/hash.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <sys/syscall.h>
 #include <unistd.h>

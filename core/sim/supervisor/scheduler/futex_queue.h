@@ -3,10 +3,10 @@
  *
  * A futex is identified by a process and an address. With `is_shared`, it also matches the same
  * location of a shared mapping at any other address, in any process. */
-#ifndef HEARSAY_SUPERVISOR_SCHEDULER_FUTEX_QUEUE_H
-#define HEARSAY_SUPERVISOR_SCHEDULER_FUTEX_QUEUE_H
+#ifndef HEARSAY_SIM_SUPERVISOR_SCHEDULER_FUTEX_QUEUE_H
+#define HEARSAY_SIM_SUPERVISOR_SCHEDULER_FUTEX_QUEUE_H
 
-#include "supervisor/tracee/node.h"
+#include "sim/supervisor/tracee/node.h"
 
 #include <linux/futex.h>
 

@@ -1,6 +1,6 @@
-#include "supervisor/scheduler/monitor.h"
+#include "sim/supervisor/scheduler/monitor.h"
 
-#include "supervisor/tracee/processor.h"
+#include "sim/supervisor/tracee/processor.h"
 
 #include <limits.h>
 #include <sys/syscall.h>

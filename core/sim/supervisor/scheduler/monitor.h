@@ -7,10 +7,10 @@
  * The third sleep lasts for the 10 ms. Go itself lets the sleeps grow to that length.
  *
  * A timer of Go wakes both the monitor and a thread in epoll. We let them share one turn. */
-#ifndef HEARSAY_SUPERVISOR_SCHEDULER_MONITOR_H
-#define HEARSAY_SUPERVISOR_SCHEDULER_MONITOR_H
+#ifndef HEARSAY_SIM_SUPERVISOR_SCHEDULER_MONITOR_H
+#define HEARSAY_SIM_SUPERVISOR_SCHEDULER_MONITOR_H
 
-#include "supervisor/tracee/node.h"
+#include "sim/supervisor/tracee/node.h"
 
 /* Returns whether a thread's new call, a sleep of `ns`, is a short sleep of Go's monitor. Go calls
  * nanosleep, while C libraries use another call. */

@@ -1,10 +1,10 @@
-#include "supervisor/scheduler/schedule.h"
+#include "sim/supervisor/scheduler/schedule.h"
 
-#include "supervisor/scheduler/descriptors.h"
-#include "supervisor/scheduler/monitor.h"
-#include "supervisor/scheduler/signals.h"
-#include "supervisor/tracee/notes.h"
-#include "supervisor/tracee/processor.h"
+#include "sim/supervisor/scheduler/descriptors.h"
+#include "sim/supervisor/scheduler/monitor.h"
+#include "sim/supervisor/scheduler/signals.h"
+#include "sim/supervisor/tracee/notes.h"
+#include "sim/supervisor/tracee/processor.h"
 
 #include <sys/ioctl.h>
 #include <unistd.h>

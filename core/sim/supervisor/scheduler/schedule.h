@@ -1,8 +1,8 @@
 /* schedule.h - chooses which thread runs, how long its calls take, and when it stalls. */
-#ifndef HEARSAY_SUPERVISOR_SCHEDULER_SCHEDULE_H
-#define HEARSAY_SUPERVISOR_SCHEDULER_SCHEDULE_H
+#ifndef HEARSAY_SIM_SUPERVISOR_SCHEDULER_SCHEDULE_H
+#define HEARSAY_SIM_SUPERVISOR_SCHEDULER_SCHEDULE_H
 
-#include "supervisor/tracee/node.h"
+#include "sim/supervisor/tracee/node.h"
 
 enum call_kind {
   CALL_QUIET,   /* takes no time and changes no choice, so a cache on disk cannot change a run */

@@ -1,10 +1,10 @@
-#include "supervisor/scheduler/shortcuts.h"
+#include "sim/supervisor/scheduler/shortcuts.h"
 
-#include "supervisor/scheduler/futex_queue.h"
-#include "supervisor/scheduler/monitor.h"
-#include "supervisor/scheduler/schedule.h"
-#include "supervisor/tracee/processor.h"
-#include "supervisor/tracee/shared_pages.h"
+#include "sim/supervisor/scheduler/futex_queue.h"
+#include "sim/supervisor/scheduler/monitor.h"
+#include "sim/supervisor/scheduler/schedule.h"
+#include "sim/supervisor/tracee/processor.h"
+#include "sim/supervisor/tracee/shared_pages.h"
 
 #include <fcntl.h>
 #include <sys/syscall.h>

@@ -10,10 +10,10 @@
  * time-out of 0, and a read from a connection or a pipe with O_NONBLOCK. They are nearly half of
  * the stops of a server in Go. This requires a stop at each close, which would change the runs of
  * programs that are not servers. */
-#ifndef HEARSAY_SUPERVISOR_SCHEDULER_SHORTCUTS_H
-#define HEARSAY_SUPERVISOR_SCHEDULER_SHORTCUTS_H
+#ifndef HEARSAY_SIM_SUPERVISOR_SCHEDULER_SHORTCUTS_H
+#define HEARSAY_SIM_SUPERVISOR_SCHEDULER_SHORTCUTS_H
 
-#include "supervisor/scheduler/descriptors.h"
+#include "sim/supervisor/scheduler/descriptors.h"
 
 /* Fills in struct shortcuts for a thread. Call this before the thread runs. */
 void shortcuts_open(const struct thread *t);

@@ -1,6 +1,6 @@
-#include "supervisor/scheduler/signals.h"
+#include "sim/supervisor/scheduler/signals.h"
 
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <sys/ptrace.h>
 #include <sys/syscall.h>

@@ -3,10 +3,10 @@
  * The kernel keeps and delivers them. We choose the thread as Linux would, wake it, and replace the
  * real ids in what a handler gets. Signals that stop a process never reach the kernel: the scheduler
  * passes over its threads. */
-#ifndef HEARSAY_SUPERVISOR_SCHEDULER_SIGNALS_H
-#define HEARSAY_SUPERVISOR_SCHEDULER_SIGNALS_H
+#ifndef HEARSAY_SIM_SUPERVISOR_SCHEDULER_SIGNALS_H
+#define HEARSAY_SIM_SUPERVISOR_SCHEDULER_SIGNALS_H
 
-#include "supervisor/tracee/node.h"
+#include "sim/supervisor/tracee/node.h"
 
 #include <signal.h>
 

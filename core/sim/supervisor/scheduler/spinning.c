@@ -1,10 +1,10 @@
-#include "supervisor/scheduler/spinning.h"
+#include "sim/supervisor/scheduler/spinning.h"
 
 #include "base/hash.h"
-#include "supervisor/scheduler/signals.h"
-#include "supervisor/tracee/processor.h"
-#include "supervisor/tracee/tracee.h"
-#include "supervisor/tracee/watchdog.h"
+#include "sim/supervisor/scheduler/signals.h"
+#include "sim/supervisor/tracee/processor.h"
+#include "sim/supervisor/tracee/tracee.h"
+#include "sim/supervisor/tracee/watchdog.h"
 
 #include <fcntl.h>
 #include <signal.h>

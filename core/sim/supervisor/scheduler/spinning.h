@@ -9,10 +9,10 @@
  * A thread that counts its tries is in no cycle, and the watchdog fails the node. A server then
  * runs again (main/rerun.h). From the same stop on, that thread now takes a fixed number of single
  * steps between stalls, until its next call. */
-#ifndef HEARSAY_SUPERVISOR_SCHEDULER_SPINNING_H
-#define HEARSAY_SUPERVISOR_SCHEDULER_SPINNING_H
+#ifndef HEARSAY_SIM_SUPERVISOR_SCHEDULER_SPINNING_H
+#define HEARSAY_SIM_SUPERVISOR_SCHEDULER_SPINNING_H
 
-#include "supervisor/tracee/node.h"
+#include "sim/supervisor/tracee/node.h"
 
 enum spinning {
   SPINNING_STALLED,

@@ -1,8 +1,8 @@
 /* threads.h - the threads and processes of a node: their births, their signals and their ends. */
-#ifndef HEARSAY_SUPERVISOR_SCHEDULER_THREADS_H
-#define HEARSAY_SUPERVISOR_SCHEDULER_THREADS_H
+#ifndef HEARSAY_SIM_SUPERVISOR_SCHEDULER_THREADS_H
+#define HEARSAY_SIM_SUPERVISOR_SCHEDULER_THREADS_H
 
-#include "supervisor/tracee/node.h"
+#include "sim/supervisor/tracee/node.h"
 
 #include <signal.h>
 

@@ -1,8 +1,8 @@
 /* processor.h for arm64. It has no shortcuts, so each call that we handle is a stop. */
-#include "supervisor/tracee/processor.h"
+#include "sim/supervisor/tracee/processor.h"
 
 #include "base/hash.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <elf.h>
 #include <linux/audit.h>

@@ -1,7 +1,7 @@
-#include "supervisor/tracee/auxv.h"
+#include "sim/supervisor/tracee/auxv.h"
 
-#include "supervisor/tracee/processor.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/tracee/processor.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <elf.h>
 

@@ -1,9 +1,9 @@
 /* auxv.h - the auxiliary vector, in which the kernel lists the features of the processor. We hide
  * those that give random bits. An entry is a type and a value. */
-#ifndef HEARSAY_SUPERVISOR_TRACEE_AUXV_H
-#define HEARSAY_SUPERVISOR_TRACEE_AUXV_H
+#ifndef HEARSAY_SIM_SUPERVISOR_TRACEE_AUXV_H
+#define HEARSAY_SIM_SUPERVISOR_TRACEE_AUXV_H
 
-#include "supervisor/tracee/node.h"
+#include "sim/supervisor/tracee/node.h"
 
 enum { AUXV_ENTRIES = 128 };
 

@@ -1,10 +1,10 @@
 /* The layout is that of Linux (core(5), elf(5)): a header, a segment of notes, and a segment for
  * each mapping. Pages of zeros are holes in the file. */
-#include "supervisor/tracee/core_file.h"
+#include "sim/supervisor/tracee/core_file.h"
 
-#include "supervisor/tracee/auxv.h"
-#include "supervisor/tracee/processor.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/tracee/auxv.h"
+#include "sim/supervisor/tracee/processor.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <elf.h>
 #include <errno.h>

@@ -1,9 +1,9 @@
 /* core_file.h - writes a stopped process as an ELF core file, without changing the process. The
  * kernel writes a core file only when a process ends, and only where the machine's settings say. */
-#ifndef HEARSAY_SUPERVISOR_TRACEE_CORE_FILE_H
-#define HEARSAY_SUPERVISOR_TRACEE_CORE_FILE_H
+#ifndef HEARSAY_SIM_SUPERVISOR_TRACEE_CORE_FILE_H
+#define HEARSAY_SIM_SUPERVISOR_TRACEE_CORE_FILE_H
 
-#include "supervisor/tracee/node.h"
+#include "sim/supervisor/tracee/node.h"
 
 #include <limits.h>
 #include <signal.h>

@@ -1,7 +1,7 @@
-#include "supervisor/tracee/exits.h"
+#include "sim/supervisor/tracee/exits.h"
 
-#include "supervisor/tracee/core_file.h"
-#include "supervisor/tracee/notes.h"
+#include "sim/supervisor/tracee/core_file.h"
+#include "sim/supervisor/tracee/notes.h"
 
 #include <signal.h>
 #include <stdio.h>

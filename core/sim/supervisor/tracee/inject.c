@@ -1,7 +1,7 @@
-#include "supervisor/tracee/inject.h"
+#include "sim/supervisor/tracee/inject.h"
 
-#include "supervisor/tracee/processor.h"
-#include "supervisor/tracee/watchdog.h"
+#include "sim/supervisor/tracee/processor.h"
+#include "sim/supervisor/tracee/watchdog.h"
 
 #include <signal.h>
 #include <sys/ptrace.h>

@@ -1,8 +1,8 @@
 /* inject.h - makes system calls in a stopped thread. */
-#ifndef HEARSAY_SUPERVISOR_TRACEE_INJECT_H
-#define HEARSAY_SUPERVISOR_TRACEE_INJECT_H
+#ifndef HEARSAY_SIM_SUPERVISOR_TRACEE_INJECT_H
+#define HEARSAY_SIM_SUPERVISOR_TRACEE_INJECT_H
 
-#include "supervisor/tracee/node.h"
+#include "sim/supervisor/tracee/node.h"
 
 /* Lets the kernel finish the thread's call, which must not block. Returns its result. */
 long inject_finish_call(struct thread *t);

@@ -1,6 +1,6 @@
 /* new_calls.h - calls that older C libraries lack. Their numbers are the same on all processors. */
-#ifndef HEARSAY_SUPERVISOR_TRACEE_NEW_CALLS_H
-#define HEARSAY_SUPERVISOR_TRACEE_NEW_CALLS_H
+#ifndef HEARSAY_SIM_SUPERVISOR_TRACEE_NEW_CALLS_H
+#define HEARSAY_SIM_SUPERVISOR_TRACEE_NEW_CALLS_H
 
 #include <sys/syscall.h>
 

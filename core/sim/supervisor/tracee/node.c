@@ -1,4 +1,4 @@
-#include "supervisor/tracee/node.h"
+#include "sim/supervisor/tracee/node.h"
 
 #include <stdarg.h>
 #include <stdio.h>

@@ -3,14 +3,14 @@
  * The node is an unchanged Linux program under ptrace. A seccomp filter stops it at each system
  * call that could block, or tell it the time, random bits or the state of this machine. Only one of
  * its threads runs at a time, and the seed chooses which. All times are virtual, in ns. */
-#ifndef HEARSAY_SUPERVISOR_TRACEE_NODE_H
-#define HEARSAY_SUPERVISOR_TRACEE_NODE_H
+#ifndef HEARSAY_SIM_SUPERVISOR_TRACEE_NODE_H
+#define HEARSAY_SIM_SUPERVISOR_TRACEE_NODE_H
 
 #include "base/bytes.h"
 #include "base/map.h"
 #include "base/rng.h"
-#include "disk/volume.h"
-#include "turn/ending.h"
+#include "sim/disk/volume.h"
+#include "sim/turn/ending.h"
 
 #include <poll.h>
 #include <setjmp.h>

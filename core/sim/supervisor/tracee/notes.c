@@ -1,4 +1,4 @@
-#include "supervisor/tracee/notes.h"
+#include "sim/supervisor/tracee/notes.h"
 
 #include "base/hash.h"
 

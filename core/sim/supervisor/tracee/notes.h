@@ -1,14 +1,14 @@
-/* notes.h - what the next answer tells the simulator beside the program's output (turn/turn.h). Most
+/* notes.h - what the next answer tells the simulator beside the program's output (sim/turn/turn.h). Most
  * notes are about refusals, of which there are two kinds:
  *
  * - Runtimes try some calls and files, and do without them. We decline those silently. The user
  *   hears of one only if the program ends with its error.
  * - All other refusals are a warning, unless the program survives them at its start. */
-#ifndef HEARSAY_SUPERVISOR_TRACEE_NOTES_H
-#define HEARSAY_SUPERVISOR_TRACEE_NOTES_H
+#ifndef HEARSAY_SIM_SUPERVISOR_TRACEE_NOTES_H
+#define HEARSAY_SIM_SUPERVISOR_TRACEE_NOTES_H
 
-#include "supervisor/tracee/node.h"
-#include "turn/turn.h"
+#include "sim/supervisor/tracee/node.h"
+#include "sim/turn/turn.h"
 
 /* Resets the notes for a new run. */
 void notes_reset(void);

@@ -1,9 +1,9 @@
 /* processor.h - all that depends on the processor. x86_64.c and aarch64.c implement it, and the
  * Makefile chooses one. */
-#ifndef HEARSAY_SUPERVISOR_TRACEE_PROCESSOR_H
-#define HEARSAY_SUPERVISOR_TRACEE_PROCESSOR_H
+#ifndef HEARSAY_SIM_SUPERVISOR_TRACEE_PROCESSOR_H
+#define HEARSAY_SIM_SUPERVISOR_TRACEE_PROCESSOR_H
 
-#include "supervisor/tracee/node.h"
+#include "sim/supervisor/tracee/node.h"
 
 /* The layout of the shared pages. Our code comes first. At these offsets follow struct clock, a
  * buffer for the arguments of injected calls (see shared_pages_lend), and struct shortcuts. */

@@ -1,9 +1,9 @@
-#include "supervisor/tracee/shared_pages.h"
+#include "sim/supervisor/tracee/shared_pages.h"
 
-#include "supervisor/tracee/auxv.h"
-#include "supervisor/tracee/inject.h"
-#include "supervisor/tracee/processor.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/tracee/auxv.h"
+#include "sim/supervisor/tracee/inject.h"
+#include "sim/supervisor/tracee/processor.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <elf.h>
 #include <errno.h>

@@ -1,9 +1,9 @@
 /* shared_pages.h - the memory that all processes of the node share with us. processor.h has its
  * layout. */
-#ifndef HEARSAY_SUPERVISOR_TRACEE_SHARED_PAGES_H
-#define HEARSAY_SUPERVISOR_TRACEE_SHARED_PAGES_H
+#ifndef HEARSAY_SIM_SUPERVISOR_TRACEE_SHARED_PAGES_H
+#define HEARSAY_SIM_SUPERVISOR_TRACEE_SHARED_PAGES_H
 
-#include "supervisor/tracee/node.h"
+#include "sim/supervisor/tracee/node.h"
 
 /* Makes the pages. Returns the clock in them. */
 volatile struct clock *shared_pages_make(void);

@@ -1,6 +1,6 @@
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/tracee/tracee.h"
 
-#include "supervisor/tracee/new_calls.h"
+#include "sim/supervisor/tracee/new_calls.h"
 
 #include <dirent.h>
 #include <errno.h>

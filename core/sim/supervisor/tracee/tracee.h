@@ -1,8 +1,8 @@
 /* tracee.h - the memory and the descriptors of a stopped thread. */
-#ifndef HEARSAY_SUPERVISOR_TRACEE_TRACEE_H
-#define HEARSAY_SUPERVISOR_TRACEE_TRACEE_H
+#ifndef HEARSAY_SIM_SUPERVISOR_TRACEE_TRACEE_H
+#define HEARSAY_SIM_SUPERVISOR_TRACEE_TRACEE_H
 
-#include "supervisor/tracee/node.h"
+#include "sim/supervisor/tracee/node.h"
 
 enum { TRACEE_FACT_BYTES = 4096 };
 

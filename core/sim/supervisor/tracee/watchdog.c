@@ -1,6 +1,6 @@
-#include "supervisor/tracee/watchdog.h"
+#include "sim/supervisor/tracee/watchdog.h"
 
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <signal.h>

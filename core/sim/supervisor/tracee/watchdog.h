@@ -1,8 +1,8 @@
 /* watchdog.h - waits for a thread to stop, and ends the run if it does not. */
-#ifndef HEARSAY_SUPERVISOR_TRACEE_WATCHDOG_H
-#define HEARSAY_SUPERVISOR_TRACEE_WATCHDOG_H
+#ifndef HEARSAY_SIM_SUPERVISOR_TRACEE_WATCHDOG_H
+#define HEARSAY_SIM_SUPERVISOR_TRACEE_WATCHDOG_H
 
-#include "supervisor/tracee/node.h"
+#include "sim/supervisor/tracee/node.h"
 
 enum { WATCHDOG_BUSY_S = 4 }; /* of processor time */
 

@@ -1,8 +1,8 @@
 /* processor.h for x86-64. */
-#include "supervisor/tracee/processor.h"
+#include "sim/supervisor/tracee/processor.h"
 
 #include "base/hash.h"
-#include "supervisor/tracee/tracee.h"
+#include "sim/supervisor/tracee/tracee.h"
 
 #include <asm/prctl.h>
 #include <cpuid.h>

@@ -1,5 +1,5 @@
 // damage.js - flips a bit in a file or truncates a file, and can undo that damage. It follows the
-// rules of core/disk/damage.h.
+// rules of core/sim/disk/damage.h.
 "use strict";
 const { File } = require("./disk.js");
 const { matches } = require("./rules.js");

@@ -1,4 +1,4 @@
-// rules.js - parses the disk faults that apply in the current turn: see core/disk/disk_rules.h.
+// rules.js - parses the disk faults that apply in the current turn: see core/sim/disk/disk_rules.h.
 "use strict";
 
 /**

@@ -1,5 +1,5 @@
 // unsynced.js - tracks the disk changes that a power failure may lose. The rules are simpler than
-// those of core/disk/volume.h, and core/disk/README.md lists the differences.
+// those of core/sim/disk/volume.h, and core/sim/disk/README.md lists the differences.
 "use strict";
 
 // With this many unsynced changes, the older half becomes durable, as by background writeback.

@@ -14,7 +14,7 @@
 //   beginCall(name, inode, needsBlock)
 //                   reports an enum disk_call; returns the name of its error, if it fails
 //   trace(call, inode, {error, at, bytes, from})
-//                   reports a call in a run that is inspected: see core/disk/disk_trace.h
+//                   reports a call in a run that is inspected: see core/sim/disk/disk_trace.h
 //   endCall()       ends the turn if that call was watched
 //   syncHangs(inode)
 //   disk            see disk.js

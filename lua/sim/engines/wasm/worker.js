@@ -1,6 +1,6 @@
 // worker.js - runs the program of one node, one turn at a time.
 //
-// Turns come over one pipe, and answers go over another. core/turn/turn.h describes them. Their
+// Turns come over one pipe, and answers go over another. core/sim/turn/turn.h describes them. Their
 // layout and the constants come from there too, with the names of the pipes.
 "use strict";
 const fs = require("node:fs");

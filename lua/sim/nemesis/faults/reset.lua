@@ -1,4 +1,4 @@
---- The `reset` fault resets the TCP connections of servers. core/supervisor/net/resets.h says which
+--- The `reset` fault resets the TCP connections of servers. core/sim/supervisor/net/resets.h says which
 --- connections, and when.
 
 local json = require "hearsay.json"

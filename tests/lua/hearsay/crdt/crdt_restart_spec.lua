@@ -1,6 +1,6 @@
 -- A restart of a node loses no change of a CRDT that another node has heard of.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local testing = require "hearsay.testing"
 
 local SCRIPT = [[

@@ -2,7 +2,7 @@
 -- Gossip with much data, long outages, slow links and small transports.
 
 local outage_lab = dofile("tests/lua/hearsay/gossip/outage_lab.lua")
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local LONGEST = 65536 + 2048 -- the values, and a digest or other fields
 local OR_SET = "tests/lua/fixtures/or_set.lua"

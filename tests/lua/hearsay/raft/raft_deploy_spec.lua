@@ -1,7 +1,7 @@
 -- #slow
 -- Faults during a deployment and a handover. SEEDS in the environment runs more seeds.
 
-local sh = dofile("tests/cli/shell.lua").open(teardown)
+local sh = dofile("tests/helpers/shell.lua").open(teardown)
 local start = dofile("tests/lua/hearsay/raft/raft_operator.lua")
 
 -- Each item is stored times 10^version, so an upgrade that is missed or repeated changes the list.

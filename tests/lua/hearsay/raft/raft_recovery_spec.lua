@@ -1,7 +1,7 @@
 -- #slow
 -- lin_kv.lua under a load that does not wait for replies: bursts, pauses, distance and slow disks.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local testing = require "hearsay.testing"
 
 local SCRIPT = "challenges/lin_kv.lua"

@@ -17,7 +17,7 @@ local SCRIPT = [[
     return ok and { type = "add_ok", sum = sum }, err
   end)]]
 
-local sh = dofile("tests/cli/shell.lua").open(teardown)
+local sh = dofile("tests/helpers/shell.lua").open(teardown)
 
 local function restart(before, after)
   local first = testing.start(sh:write("before.lua", SCRIPT:format(before)), { strict = true })

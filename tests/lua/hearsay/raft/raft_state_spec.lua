@@ -3,7 +3,7 @@
 
 local json = require "hearsay.json"
 local map = require "hearsay.raft.map"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local testing = require "hearsay.testing"
 
 local LIN_KV = "challenges/lin_kv.lua"

@@ -15,7 +15,7 @@ local SCRIPT = [[
     return group:read() and { type = "read_ok", sum = sum, leader = group:leader_id() }
   end)]]
 
-local sh = dofile("tests/cli/shell.lua").open(teardown)
+local sh = dofile("tests/helpers/shell.lua").open(teardown)
 
 describe("a Raft leader that stops", function()
   for _, work in ipairs({ "", "node.spawn(function() node.sleep(1.5) write() end)",

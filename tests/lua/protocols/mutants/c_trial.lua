@@ -1,7 +1,7 @@
 -- Links a changed C file into test programs, in front of the library, and runs them.
 
 local lists = require "hearsay.internal.lists"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local SECONDS = 5 -- of processor time, after which a program counts as an endless loop
 

@@ -4,7 +4,7 @@
 
 local lists = require "hearsay.internal.lists"
 local luassert = require "luassert"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local STEP = 1000 -- instructions between two calls of the hook
 local SPARE_STEPS, FACTOR = 500, 3 -- a test that needs more than that, beyond its usual, never ends

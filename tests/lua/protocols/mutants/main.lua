@@ -6,7 +6,7 @@
 --   JOBS=n      processes; default: one for each processor
 
 local lists = require "hearsay.internal.lists"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local WORK, SHOWN = "build/mutants", 70 -- bytes of code in a mutant's name
 
@@ -23,7 +23,7 @@ end
 -- A name stays the same when other lines change.
 local function mutants_of(subject, file)
   local original, mutants, counts = shell.read(file), {}, {}
-  local changes = dofile(("tests/protocols/mutants/%s_changes.lua")
+  local changes = dofile(("tests/lua/protocols/mutants/%s_changes.lua")
     :format(file:match("%a+$")))(original, subject.has_results)
   local function line_at(at) return select(2, original:sub(1, at):gsub("\n", "")) + 1 end
   for i, change in ipairs(changes) do
@@ -55,7 +55,7 @@ end
 local function excuses_of(subject)
   local excuses, unexplained = {}, nil
   for _, list in ipairs({ "equivalent", "harmless" }) do
-    for _, line in ipairs(lines_of(("tests/protocols/mutants/%s/%s.txt")
+    for _, line in ipairs(lines_of(("tests/lua/protocols/mutants/%s/%s.txt")
       :format(list, subject.name))) do
       if line:find("^%s+%S") then
         unexplained = nil
@@ -81,7 +81,7 @@ end
 
 local function trial_of(subject)
   local kind = subject.specs and "lua" or "c"
-  return dofile(("tests/protocols/mutants/%s_trial.lua"):format(kind))
+  return dofile(("tests/lua/protocols/mutants/%s_trial.lua"):format(kind))
 end
 
 -- Each job takes runs of neighbouring mutants, since the same test often catches them.
@@ -111,7 +111,7 @@ local function run(subject, jobs)
   gather(folder)
   trial_of(subject).prepare(subject, folder)
   for job = 0, jobs - 1 do
-    table.insert(workers, assert(io.popen(("./node --lua tests/protocols/mutants/main.lua %s %d %d")
+    table.insert(workers, assert(io.popen(("./node --lua tests/lua/protocols/mutants/main.lua %s %d %d")
       :format(subject.name, job, jobs), "w")))
   end
   for _, worker in ipairs(workers) do
@@ -146,7 +146,7 @@ local function report(subject, mutants, outcomes)
 end
 
 local passed, failed = 0, 0
-for _, subject in ipairs(dofile("tests/protocols/mutants/subjects.lua")) do
+for _, subject in ipairs(dofile("tests/lua/protocols/mutants/subjects.lua")) do
   if arg[1] == subject.name then
     return work(subject, tonumber(arg[2]), tonumber(arg[3]))
   end

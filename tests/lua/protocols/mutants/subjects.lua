@@ -14,7 +14,7 @@ return {
     specs = "tests/lua/hearsay/crdt/map_units/*_spec.lua" },
   { name = "live", files = "lua/live/id_rules.lua lua/live/choice.lua lua/live/claim.lua "
     .. "lua/live/lease.lua lua/live/peers.lua lua/live/drain.lua lua/live/folders.lua",
-    specs = "tests/lua/live/*_spec.lua" },
+    specs = "tests/live/units/*_spec.lua" },
   { name = "compaction", files = "core/store/compaction.c core/store/rewrite.c",
     programs = "tests/c/test_compaction_rules.c tests/c/sim/test_rewrite.c" },
 }

@@ -10,9 +10,9 @@
 --   JOBS=n             processes; default: one for each processor
 
 local lists = require "hearsay.internal.lists"
-local plans = dofile("tests/protocols/recovery/plan.lua")
-local shell = dofile("tests/cli/shell.lua")
-local trial = dofile("tests/protocols/recovery/trial.lua")
+local plans = dofile("tests/lua/protocols/recovery/plan.lua")
+local shell = dofile("tests/helpers/shell.lua")
+local trial = dofile("tests/lua/protocols/recovery/trial.lua")
 
 local function setting(name, default)
   local value = os.getenv(name)
@@ -28,12 +28,12 @@ local function number(name, default)
 end
 
 local first, count = number("FROM", 1), number("SEEDS", 200)
-local all_subjects = dofile("tests/protocols/recovery/subjects/init.lua")
+local all_subjects = dofile("tests/lua/protocols/recovery/subjects/init.lua")
 local subjects = lists.filter(all_subjects, function(subject)
   return subject.name:find(setting("ONLY", ""), 1, true)
     and subject.name == setting("SUBJECT", subject.name)
 end)
-assert(subjects[1], "no subject has that name; see tests/protocols/recovery/subjects")
+assert(subjects[1], "no subject has that name; see tests/lua/protocols/recovery/subjects")
 
 local function figures(result)
   return ("%d writes, %.0f %% succeed, lag %.1f s, memory %.1f MB, disk %.1f MB, traffic %.1f MB")
@@ -77,7 +77,7 @@ local workers, passed = {}, 0
 jobs = number("JOBS", shell.output("getconf _NPROCESSORS_ONLN"))
 for i = 1, jobs do
   -- The seed fixes the order of the fields in the clients' requests, and so the fingerprints.
-  workers[i] = assert(io.popen(("./node --seed 1 --lua tests/protocols/recovery/main.lua %d %d")
+  workers[i] = assert(io.popen(("./node --seed 1 --lua tests/lua/protocols/recovery/main.lua %d %d")
     :format(i - 1, jobs)))
 end
 for _, worker in ipairs(workers) do

@@ -1,6 +1,6 @@
 -- Draws what a seed does: the subject, its cluster, its load and its disturbances.
 
-local disturbances = dofile("tests/protocols/recovery/disturbances.lua")
+local disturbances = dofile("tests/lua/protocols/recovery/disturbances.lua")
 local lists = require "hearsay.internal.lists"
 local randoms = require "hearsay.random"
 

@@ -1,7 +1,7 @@
 -- Runs a plan twice, with its disturbances and without them, and compares the two runs.
 
-local clusters = dofile("tests/protocols/recovery/cluster.lua")
-local disturbances = dofile("tests/protocols/recovery/disturbances.lua")
+local clusters = dofile("tests/lua/protocols/recovery/cluster.lua")
+local disturbances = dofile("tests/lua/protocols/recovery/disturbances.lua")
 
 local trial = {}
 

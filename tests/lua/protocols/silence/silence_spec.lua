@@ -2,8 +2,8 @@
 -- The rule of hearsay.gossip.link, for every protocol of the library: while a node lacks a value
 -- that it should get, a timer or a round will send that value. tests/README.md has the method.
 
-local subjects = dofile("tests/protocols/silence/subjects.lua")
-local trial = dofile("tests/protocols/silence/trial.lua")
+local subjects = dofile("tests/lua/protocols/silence/subjects.lua")
+local trial = dofile("tests/lua/protocols/silence/trial.lua")
 
 local FEW_SEEDS = 3
 local MORE_SEEDS = tonumber(os.getenv("SEEDS")) or 60

@@ -10,7 +10,7 @@ local lists = require "hearsay.internal.lists"
 local subjects = {}
 
 local function add(name, script, args, restarts)
-  table.insert(subjects, { name = name, script = ("tests/protocols/silence/nodes/%s.lua")
+  table.insert(subjects, { name = name, script = ("tests/lua/protocols/silence/nodes/%s.lua")
     :format(script), args = args, restarts = restarts })
 end
 

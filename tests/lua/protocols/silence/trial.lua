@@ -2,7 +2,7 @@
 -- on a perfect network. In that silence all nodes must get all acknowledged adds.
 
 local randoms = require "hearsay.random"
-local storm = dofile("tests/protocols/silence/storm.lua")
+local storm = dofile("tests/lua/protocols/silence/storm.lua")
 local testing = require "hearsay.testing"
 
 local STORMS = 20

@@ -2,7 +2,7 @@
 -- server of its own.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local VALUES = { 1, 1.0, "1", "é", false, json.null, json.array(), { a = { 1, 2 } } }
 

@@ -1,7 +1,7 @@
 -- A user who copied one of the release's workloads or faults into a file gets the same verdict from
 -- it today.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local LOAD = "--node-count 3 --concurrency 2n --time-limit 2 --rate 30 --latency 10 --no-report"
 

@@ -2,7 +2,7 @@
 -- and the state of each durable script, Raft's among them, on the simulated disks of a cluster.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local INIT = '{"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0",'
   .. '"node_ids":["n0"]}}\n'

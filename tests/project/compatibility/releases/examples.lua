@@ -1,10 +1,10 @@
 -- The command lines of the release's pages and of its --help end with the same exit status today.
 -- They run with the files that their page shows, and with today's shipped scripts.
 
-local isolation = dofile("tests/cli/isolation.lua")
-local outcomes = dofile("tests/compatibility/releases/outcomes.lua")
-local page = dofile("tests/docs/page.lua")
-local shell = dofile("tests/cli/shell.lua")
+local isolation = dofile("tests/helpers/isolation.lua")
+local outcomes = dofile("tests/project/compatibility/releases/outcomes.lua")
+local page = dofile("tests/project/docs/page.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local PAGES = "README.md challenges/*.md lua/sim/README.md lua/sim/docs/*.md lua/docs/*.md"
 local SEEDS = 6 -- that are tried when two verdicts differ

@@ -3,7 +3,7 @@
 
 local json = require "hearsay.json"
 local live_releases = require "live.releases"
-local releases = dofile("tests/compatibility/releases/release.lua")
+local releases = dofile("tests/project/compatibility/releases/release.lua")
 
 local AWAIT = "for i in $(seq 600); do %s && exit; sleep 0.1; done; tail */log; exit 1"
 

@@ -1,7 +1,7 @@
 -- Links that the release's playground made open the same script with the same options today.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local LINK = "lua/playground/link.js"
 

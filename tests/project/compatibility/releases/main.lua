@@ -1,7 +1,7 @@
--- Checks today's build against each release in tests/compatibility/releases/list: `make
+-- Checks today's build against each release in tests/project/compatibility/releases/list: `make
 -- test-compatibility`.
 --
---     ./node --lua tests/compatibility/releases/main.lua [TEXT [COMMIT]]
+--     ./node --lua tests/project/compatibility/releases/main.lua [TEXT [COMMIT]]
 --
 -- TEXT selects the checks by their titles. Each release gets a process, which has its COMMIT. With
 -- QUICK=1 only the latest release is built. The data in stored/ stands for the older formats.
@@ -10,9 +10,9 @@
 -- with release:expect, and returns a sentence about what it compared. A check of stored data is
 -- a table instead, see stored.lua.
 
-local releases = dofile("tests/compatibility/releases/release.lua")
-local shell = dofile("tests/cli/shell.lua")
-local stored = dofile("tests/compatibility/releases/stored.lua")
+local releases = dofile("tests/project/compatibility/releases/release.lua")
+local shell = dofile("tests/helpers/shell.lua")
+local stored = dofile("tests/project/compatibility/releases/stored.lua")
 
 local CHECKS = { "names", "options", "topics", "scripts", "examples", "copies", "policies",
   "shrunk", "disks", "runs", "links", "buckets", "hosts", "styles" }
@@ -32,7 +32,7 @@ local function run_check(release, name, title, run)
     return
   end
   release:begin(name)
-  local ok, summary = pcall(run, release, dofile("tests/compatibility/releases/" .. name .. ".lua"),
+  local ok, summary = pcall(run, release, dofile("tests/project/compatibility/releases/" .. name .. ".lua"),
     name)
   release:expect(ok, "%s", summary)
   if ok and summary:find("^skipped") then
@@ -80,7 +80,7 @@ for _, commit in ipairs(commits) do
 end
 
 local function start(commit)
-  return assert(io.popen(("./node --lua tests/compatibility/releases/main.lua %s %s")
+  return assert(io.popen(("./node --lua tests/project/compatibility/releases/main.lua %s %s")
     :format(shell.quote(only), commit)))
 end
 
@@ -89,7 +89,7 @@ for _, commit in ipairs(commits) do
   if releases.is_in_history(commit) then
     pipes[#pipes + 1] = start(commit)
   elseif releases.has_history() then
-    report(commit, { "correct tests/compatibility/releases/list" },
+    report(commit, { "correct tests/project/compatibility/releases/list" },
       "the git history has no such commit")
     failed = failed + 1
   else

@@ -2,7 +2,7 @@
 -- reference no longer has is on the page of old names.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local PAGE = "lua/hearsay/compat/README.md"
 

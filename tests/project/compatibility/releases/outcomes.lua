@@ -2,7 +2,7 @@
 -- with `make test-compatibility UPDATE=1`, which writes outcomes/COMMIT.tsv. Its columns are the
 -- exit status, whether a script raised an error, the place of the example, and the command.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local IS_UPDATING = (os.getenv("UPDATE") or "") ~= ""
 
@@ -13,7 +13,7 @@ local outcomes = {}
 
 function outcomes.open(release)
   local self = setmetatable({ release = release, recorded = {}, lines = {},
-    path = ("tests/compatibility/releases/outcomes/%s.tsv"):format(release.commit) }, Outcomes)
+    path = ("tests/project/compatibility/releases/outcomes/%s.tsv"):format(release.commit) }, Outcomes)
   local file <close> = not IS_UPDATING and io.open(self.path)
   for _, line in ipairs(shell.lines(file and file:read("a") or "")) do
     local status, errors, key = line:match("^(%d+)\t(%a+)\t(.+)")

@@ -2,7 +2,7 @@
 -- run: in "old", ./node and ./sim are the release's; in "new", today's.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local sorted = require "hearsay.sorted"
 
 local Release = {}
@@ -20,10 +20,10 @@ function releases.has_history()
     and shell.output("git rev-parse --is-shallow-repository 2>/dev/null") == "false"
 end
 
---- The commits of tests/compatibility/releases/list, the oldest first.
+--- The commits of tests/project/compatibility/releases/list, the oldest first.
 function releases.list()
   local commits = {}
-  for _, line in ipairs(shell.lines(shell.read("tests/compatibility/releases/list"))) do
+  for _, line in ipairs(shell.lines(shell.read("tests/project/compatibility/releases/list"))) do
     commits[#commits + 1] = line:match("^%w+")
   end
   return commits
@@ -149,9 +149,9 @@ function Release:files(patterns)
     :format(shell.quote(self.tree), patterns)))
 end
 
---- The quoted path of a file in tests/compatibility/releases/fixtures.
+--- The quoted path of a file in tests/project/compatibility/releases/fixtures.
 function Release:fixture(name)
-  return shell.quote(self.root .. "/tests/compatibility/releases/fixtures/" .. name)
+  return shell.quote(self.root .. "/tests/project/compatibility/releases/fixtures/" .. name)
 end
 
 --- The whole help of a command such as "./sim test". From 0.11.0 on, --help may only point to it.

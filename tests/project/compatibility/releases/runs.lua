@@ -2,7 +2,7 @@
 -- --merge add up.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local store = require "sim.store"
 
 local LOAD = "--node-count 3 --concurrency 2n --time-limit 3 --rate 30 --latency 10 --no-report "

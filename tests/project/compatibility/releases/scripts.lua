@@ -2,7 +2,7 @@
 -- today, and their results keep their keys. Today's scripts of these names take their parameters.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local sorted = require "hearsay.sorted"
 
 local LOAD = "--time-limit 5 --rate 50 --latency 10 --concurrency 2n --no-report --json"

@@ -1,7 +1,7 @@
 -- The commands that the release's explore printed for a shrunk failure still fail today. They list
 -- their faults and operations, but the seed still draws latencies, so another seed may be needed.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local SEEDS = 20 -- that are tried
 

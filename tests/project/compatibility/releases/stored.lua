@@ -8,9 +8,9 @@
 -- `make test-compatibility UPDATE=1 ONLY="COMMIT NAME"` keeps that folder as
 -- stored/COMMIT-NAME.tar.gz.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
-local FOLDER = "tests/compatibility/releases/stored"
+local FOLDER = "tests/project/compatibility/releases/stored"
 local IS_UPDATING = (os.getenv("UPDATE") or "") ~= ""
 
 local stored = {}

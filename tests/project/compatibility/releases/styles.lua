@@ -6,15 +6,15 @@
 --
 --     make test-compatibility UPDATE=1 ONLY="305c153c styles"
 
-local releases = dofile("tests/compatibility/releases/release.lua")
-local shell = dofile("tests/cli/shell.lua")
+local releases = dofile("tests/project/compatibility/releases/release.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
-local OUTCOMES = "tests/compatibility/releases/styles/outcomes.txt"
+local OUTCOMES = "tests/project/compatibility/releases/styles/outcomes.txt"
 local IS_UPDATING = (os.getenv("UPDATE") or "") ~= ""
 
 -- Plays all programs on a side. Each line of the result begins with the name of its program.
 local function play(release, side)
-  local folder = shell.quote(release.root .. "/tests/compatibility/releases/styles")
+  local folder = shell.quote(release.root .. "/tests/project/compatibility/releases/styles")
   release:output(side, ("cp -R %s/programs/. ."):format(folder))
   return release:output(side, ("./node --lua %s/play.lua $(cd %s/programs && LC_ALL=C ls *.lua)")
     :format(folder, folder))

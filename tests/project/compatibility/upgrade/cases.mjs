@@ -12,7 +12,7 @@ const [isQuick, isDurable, goesQuiet, needsHosts, cannotRestart] = Array(5).fill
 
 const GOSSIP = "challenges/broadcast_3e.lua window=0.2";
 const RAFT = "durable=true snapshot=5 limit=1000";
-const OWN = "tests/compatibility/upgrade/scripts";
+const OWN = "tests/project/compatibility/upgrade/scripts";
 
 function row(title, workload, line, flags) {
   return { title, workload, words: line.split(" "), ...flags };

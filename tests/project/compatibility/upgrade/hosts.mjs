@@ -2,8 +2,8 @@
 import { execFile } from "node:child_process";
 import net from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Client } from "../../live/client.mjs";
-import { Server, start, stop } from "../../live/processes.mjs";
+import { Client } from "../../../live/client.mjs";
+import { Server, start, stop } from "../../../live/processes.mjs";
 import { Cluster } from "./cluster.mjs";
 
 const LISTEN_MS = 300;

@@ -1,6 +1,6 @@
 // Upgrades clusters of the last release to today's build, node by node, under load: make test-upgrade.
 //
-//     node tests/compatibility/upgrade/main.mjs OLD_TREE [PATTERN]
+//     node tests/project/compatibility/upgrade/main.mjs OLD_TREE [PATTERN]
 //
 // PATTERN selects runs by their titles. QUICK=1 takes those of the landing check. PATIENCE is the
 // seconds after which a step has failed.
@@ -68,7 +68,7 @@ async function work(queue) {
 
 const selected = CASES.flatMap(runsOf).filter((run) => run.title.match(process.argv[3]));
 if (selected.length === 0) {
-  console.error(`no title matches ${process.argv[3]}: see tests/compatibility/upgrade/cases.mjs`);
+  console.error(`no title matches ${process.argv[3]}: see tests/project/compatibility/upgrade/cases.mjs`);
   process.exit(2);
 }
 await Promise.all(Array.from({ length: AT_ONCE }, () => work(selected)));

@@ -4,7 +4,7 @@
 local challenges = require "sim.options.challenges"
 local json = require "hearsay.json"
 local list_runs = require "sim.store.list"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local KEY = "verdict-record"
 
@@ -175,7 +175,7 @@ describe("one judge:", function()
       ("test --no-report --rate 100 --challenge %s %s"):format(name, shell.quote(path))).status == 1
   end
 
-  for _, node in ipairs(dofile("tests/cli/broken_nodes.lua")(sh.root)) do
+  for _, node in ipairs(dofile("tests/helpers/broken_nodes.lua")(sh.root)) do
     local name, path = node.challenge, node.path
     it(node.file .. " #full", function()
       local options = name and challenges.tasks[name].options .. " --rate 30 --time-limit 10"

@@ -2,7 +2,7 @@
 -- A result without a failure says what was tried, and no check or fault turns itself off in
 -- silence.
 
-local desk = dofile("tests/findings/verdicts/workspace.lua")
+local desk = dofile("tests/sim/findings/verdicts/workspace.lua")
 local json = require "hearsay.json"
 
 local FILES = {

@@ -5,10 +5,10 @@
 local finding = require "sim.verdict.finding"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
-local native = dofile("tests/supervisor/native/lab.lua")
-local next_steps = dofile("tests/cli/next_steps.lua")
+local native = dofile("tests/sim/supervisor/native/lab.lua")
+local next_steps = dofile("tests/helpers/next_steps.lua")
 local policy = require "sim.verdict.policy"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local KEY = "verdict-record"
 local BROKEN = "tests/sim/broken/"

@@ -1,8 +1,8 @@
--- Each command that Hearsay prints as a next step runs. tests/supervisor/servers has those for real
+-- Each command that Hearsay prints as a next step runs. tests/sim/supervisor/servers has those for real
 -- servers.
 
-local next_steps = dofile("tests/cli/next_steps.lua")
-local shell = dofile("tests/cli/shell.lua")
+local next_steps = dofile("tests/helpers/next_steps.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local BROKEN = "tests/sim/broken/broadcast_fire_and_forget.lua"
 

@@ -1,14 +1,14 @@
 -- #full
 -- No option of any command ends in a traceback or a crash, whatever its value. For a longer search:
 --
---     FIRST=1000 SEEDS=5000 busted tests/cli/all_commands/odd_options_spec.lua
+--     FIRST=1000 SEEDS=5000 busted tests/sim/commands/all_commands/odd_options_spec.lua
 
 local commands = require "sim.commands"
-local isolation = dofile("tests/cli/isolation.lua")
+local isolation = dofile("tests/helpers/isolation.lua")
 local lists = require "sim.base.lists"
-local odd = dofile("tests/cli/odd_options.lua")
+local odd = dofile("tests/helpers/odd_options.lua")
 local parser = require "sim.options.parser"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local FIRST, SEEDS = tonumber(os.getenv("FIRST")) or 1, tonumber(os.getenv("SEEDS")) or 40
 

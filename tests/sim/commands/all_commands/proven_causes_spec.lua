@@ -1,10 +1,10 @@
 -- #slow
 -- A run has the same finding in every command, and is told only a cause that it proves.
 
-local desk = dofile("tests/findings/verdicts/workspace.lua")
-local diagnoses = dofile("tests/findings/verdicts/diagnoses.lua")
+local desk = dofile("tests/sim/findings/verdicts/workspace.lua")
+local diagnoses = dofile("tests/sim/findings/verdicts/diagnoses.lua")
 local json = require "hearsay.json"
-local lab = dofile("tests/supervisor/native/lab.lua")
+local lab = dofile("tests/sim/supervisor/native/lab.lua")
 local lists = require "sim.base.lists"
 
 local SCRIPTS = {}

@@ -1,10 +1,10 @@
 -- #slow
--- The reasons that `challenge`, `compare` and the list of runs give, where tests/screens cannot
+-- The reasons that `challenge`, `compare` and the list of runs give, where tests/sim/screens cannot
 -- record them: in JSON, in the store, or after a long run.
 
 local json = require "hearsay.json"
-local recording = dofile("tests/screens/recording.lua")
-local shell = dofile("tests/cli/shell.lua")
+local recording = dofile("tests/sim/screens/recording.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 -- The arguments of its handler for gossip are left open.
 local GOSSIP = [[

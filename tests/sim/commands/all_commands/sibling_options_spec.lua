@@ -2,7 +2,7 @@
 -- No command ignores an option in silence, and sibling commands take the same options.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local sh = shell.open(teardown)
 
@@ -25,7 +25,7 @@ end)
 describe("each option of each command is used, refused or warned about #full:", function()
   for _, name in ipairs(require("sim.commands").names) do
     it(name, function()
-      local ran = run(("node --lua %s/tests/cli/option_pairs.lua %s"):format(sh.root, name))
+      local ran = run(("node --lua %s/tests/helpers/option_pairs.lua %s"):format(sh.root, name))
       assert.equal(0, ran.status, ran.err)
       assert.same({}, require("sim.base.lists").filter(shell.lines(ran.out), function(line)
         return line:find("^%u")

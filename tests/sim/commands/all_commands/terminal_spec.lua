@@ -2,7 +2,7 @@
 -- Every command and help topic under a pseudo-terminal of 80 columns, with and without colour.
 
 local commands = require "sim.commands"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local topics = require "sim.cli.topics"
 
 local RUN = "challenges/broadcast_3b.lua --node-count 3 --time-limit 2"

@@ -1,7 +1,7 @@
 -- #full
 -- ./sim: its help, and what it says about command lines that are wrong.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local quote = shell.quote
 

@@ -1,7 +1,7 @@
 -- #full
 -- Users' text stays text in all that ./sim and ./node print.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local quote = shell.quote
 

@@ -2,7 +2,7 @@
 -- ./sim challenge: whether a program passes, and what to do next.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("./sim challenge", function()
   local sh = shell.open(teardown)

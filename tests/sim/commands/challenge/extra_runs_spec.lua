@@ -2,7 +2,7 @@
 -- Bugs that the command of a challenge does not show, and their correct twins.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local BACKOFF = [[local values, cap = require("hearsay.seen").new(), tonumber((...))
   local function deliver(peer, value)

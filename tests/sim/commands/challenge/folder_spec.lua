@@ -2,7 +2,7 @@
 -- ./sim challenge with one word, and the order in which it judges a folder.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("./sim challenge in a folder", function()
   local sh = shell.open(teardown)

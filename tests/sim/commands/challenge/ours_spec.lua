@@ -7,7 +7,7 @@ local json = require "hearsay.json"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local options = require "sim.options"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("./sim challenge", function()
   local sh = shell.open(teardown)

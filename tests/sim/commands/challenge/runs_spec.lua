@@ -2,7 +2,7 @@
 -- `challenge`, `compare` and `explore` judge by one list of runs, and tell failures early.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 -- A star that resends. Its defaults are correct.
 local STAR = [[
@@ -163,7 +163,7 @@ end)]])
   end)
 
   it("give our solutions the figures of the table; else run make figures #full", function()
-    assert.equal(shell.read("lua/sim/grade/our_figures.lua"),
+    assert.equal(shell.read("lua/sim/challenge/our_figures.lua"),
       sh:run("./node --lua scripts/our_figures.lua").out)
   end)
 end)

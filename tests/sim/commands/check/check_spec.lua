@@ -1,7 +1,7 @@
 -- #full
 -- ./sim check on histories that come without their run.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("./sim check", function()
   local sh = shell.open(teardown)

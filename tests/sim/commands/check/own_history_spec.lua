@@ -1,6 +1,6 @@
 -- ./sim check reads the history.edn of a workload of one's own.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("the history.edn of one's own workload", function()
   local sh = shell.open(teardown)

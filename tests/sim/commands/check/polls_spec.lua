@@ -1,6 +1,6 @@
 -- Maelstrom 0.2.3 writes the messages of kafka's final polls only to history.txt.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("./sim check of a history without the results of final polls", function()
   local sh = shell.open(teardown)

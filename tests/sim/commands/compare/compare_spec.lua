@@ -2,7 +2,7 @@
 -- ./sim compare: the figures of several scripts and topologies as a table, CSV, JSON and a page.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local quote = shell.quote
 

@@ -2,7 +2,7 @@
 -- ./sim compare over several seeds: means and intervals, measures, reach, and mixed clusters.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local TELLER = " tests/sim/programs/teller.lua --rate 10 --time-limit 2 --latency 10 "
 

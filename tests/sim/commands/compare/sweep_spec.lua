@@ -4,7 +4,7 @@
 local failure = require "sim.base.failure"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local sweep = require "sim.compare.sweep"
 
 local quote = shell.quote

@@ -1,8 +1,8 @@
 -- #full
 -- The command console, from a pipe and on a terminal.
 
-local running = dofile("tests/cli/running.lua")
-local shell = dofile("tests/cli/shell.lua")
+local running = dofile("tests/helpers/running.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local FLOOD = "challenges/broadcast_3b.lua"
 

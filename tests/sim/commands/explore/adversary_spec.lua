@@ -1,7 +1,7 @@
 -- #full
 -- explore on programs that state no facts: its clock, its stories, and its checkers' patience.
 
-local desk = dofile("tests/findings/verdicts/workspace.lua")
+local desk = dofile("tests/sim/findings/verdicts/workspace.lua")
 
 local PAXOS = "challenges/examples/caspaxos.lua"
 

@@ -1,7 +1,7 @@
 -- #full
 -- A search earns its ✔: the checklist, and what else keeps it or a challenge from that mark.
 
-local desk = dofile("tests/findings/verdicts/workspace.lua")
+local desk = dofile("tests/sim/findings/verdicts/workspace.lua")
 local json = require "hearsay.json"
 
 local FILES = {

@@ -2,7 +2,7 @@
 -- Runs that fail by the way in which they are tested, and that a search must not report.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local KAFKA = "tests/sim/programs/kafka_awkward.lua --node-count 1 --key-count 1 --rate 100 "
   .. "--concurrency 2 --time-limit 2 --latency 0 --max-writes-per-key 1000 "

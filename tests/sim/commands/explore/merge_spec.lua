@@ -2,7 +2,7 @@
 -- The exit status of ./sim explore, and what --merge reads and refuses.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local ECHO = "challenges/echo_1.lua --time-limit 1 --node-count 1 --latency 0 --nemesis skew "
 

@@ -1,10 +1,10 @@
 -- #slow
 -- A search judges all that a workload or a challenge promises, and its words show the mistake.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local json = require "hearsay.json"
 local layout = require "sim.show.story.layout"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local story = require "sim.show.story"
 
 -- Logs in lin-kv. The gaps: what a poll does first, and how an offset is committed and listed.

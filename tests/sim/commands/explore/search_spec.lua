@@ -3,7 +3,7 @@
 
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local HEAD = 'local node, errors = require "hearsay", require "hearsay.errors"\n'
 
@@ -99,7 +99,7 @@ describe("a search", function()
 
   it("tells a message that a node has sent to itself", function()
     local story = story_of(sh.root
-      .. "/tests/findings/planted/protocols/coherence.lua bug=late_fill "
+      .. "/tests/sim/findings/planted/protocols/coherence.lua bug=late_fill "
       .. "--node-count 1 --concurrency 4 --rate 100 --latency 20 --latency-dist exponential "
       .. "--no-head-of-line --time-limit 5")
     assert.matches("gets fill %b{} from n0.- cache%[0%] = ", story)

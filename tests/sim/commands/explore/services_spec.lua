@@ -4,8 +4,8 @@
 
 local json = require "hearsay.json"
 local lists = require "hearsay.internal.lists"
-local page = dofile("tests/docs/page.lua")
-local shell = dofile("tests/cli/shell.lua")
+local page = dofile("tests/project/docs/page.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local sh = shell.open(teardown)
 page.write_borrowed_files("lua/docs/", "<!-- files: outside.md -->", sh.folder)

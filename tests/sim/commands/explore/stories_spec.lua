@@ -1,7 +1,7 @@
 -- #full
 -- explore and shrink keep to what the user asked for, and to the bug that they found.
 
-local desk = dofile("tests/findings/verdicts/workspace.lua")
+local desk = dofile("tests/sim/findings/verdicts/workspace.lua")
 
 describe("./sim explore", function()
   local at = desk.open(teardown)

@@ -2,7 +2,7 @@
 -- For each of our faulty nodes, `explore --challenge` is at least as strict as `challenge`.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local CHALLENGES = { broadcast = "3c", counter = "4", g = "g-set", kafka = "5b", lin = "lin-kv",
   raft = "lin-kv", txn = "6c", unique = "2" }

@@ -2,7 +2,7 @@
 -- A search follows the slow timers of a program.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local verdicts = require "sim.show.verdict"
 
 local function pending_of(verdict)

@@ -1,7 +1,7 @@
 -- #full
 -- ./sim completion: what may follow on a command line, and the shells that ask for it.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local quote = shell.quote
 

@@ -4,7 +4,7 @@
 local lists = require "sim.base.lists"
 local manual = require "sim.cli.manual"
 local markdown = require "sim.cli.markdown"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local topics = require "sim.cli.topics"
 
 local EXECUTABLE = (os.getenv("HEARSAY_BUILD") or "build/cc") .. "/hearsay"
@@ -141,7 +141,7 @@ describe("help", function()
   end)
 
   it("shows every command and option to the checks of a later release", function()
-    local release = dofile("tests/compatibility/releases/release.lua").open_unbuilt("today")
+    local release = dofile("tests/project/compatibility/releases/release.lua").open_unbuilt("today")
     finally(function() release:close() end)
     release.tree = release.root
     release:begin("help")

@@ -3,7 +3,7 @@
 
 local changes = require "sim.show.changes"
 local arguments = require "sim.cli.arguments"
-local desk = dofile("tests/findings/verdicts/workspace.lua")
+local desk = dofile("tests/sim/findings/verdicts/workspace.lua")
 local json = require "hearsay.json"
 local store_list = require "sim.store.list"
 local watch = require "sim.commands.watch"

@@ -5,7 +5,7 @@ local edn = require "sim.store.edn"
 local json = require "hearsay.json"
 local parser = require "sim.options.parser"
 local printer = require "sim.options.printer"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("Maelstrom's command line", function()
   local sh = shell.open(teardown)

@@ -2,7 +2,7 @@
 -- Beside the real Maelstrom: the commands that it can start, and the pages of its runs.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local sh = shell.open(teardown)
 
@@ -45,7 +45,7 @@ describe("a script that Maelstrom could not start", function()
   end
 
   it("gets a command that works for a script inside the executable", function()
-    local executable = sh.root .. "/" .. dofile("tests/cli/built.lua").executable
+    local executable = sh.root .. "/" .. dofile("tests/helpers/built.lua").executable
     local out = sh:run(executable .. " test -w echo --time-limit 1 --no-report --store echoes "
       .. "--bin './node challenges/echo_1.lua'", { cwd = sh.folder }).out
     local command = out:match("\n +(maelstrom test .*)\n Run it again")
@@ -72,7 +72,7 @@ describe("a run that Maelstrom stored", function()
   end
 
   before_each(function()
-    sh:run(("rm -rf store && mkdir -p %s && cp %s/tests/page/maelstrom/* %s && ln -s ../%s %s")
+    sh:run(("rm -rf store && mkdir -p %s && cp %s/tests/sim/pages/maelstrom/* %s && ln -s ../%s %s")
       :format(RUN, sh.root, RUN, RUN, "store/latest"), { cwd = sh.folder })
     sh:write(RUN .. "jepsen.log", "INFO jepsen.core: Command line:\n"
       .. "lein run test -w broadcast --bin ./node --time-limit 4 -- mine.lua\n")

@@ -4,7 +4,7 @@
 local challenges = require "sim.options.challenges"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local TOP = shell.quote(shell.output("pwd"):match("[^\n]+"))
 
@@ -20,7 +20,7 @@ describe("./sim new", function()
   end
 
   it("writes the examples of the manual, also from the one executable", function()
-    local hearsay = shell.quote(dofile("tests/docs/reader.lua").executable())
+    local hearsay = shell.quote(dofile("tests/project/docs/reader.lua").executable())
     local function new(words)
       return sh:run(hearsay .. " new " .. words, { cwd = sh.folder })
     end
@@ -53,7 +53,7 @@ describe("./sim new", function()
       cart = "carts.log", ["cart-workload"] = "new cart-workload",
       registry = "Time to live", ["registry-workload"] = "generator =",
       lock = "group:schedule", ["lock-workload"] = "generator =" }
-    for _, example in ipairs(require("sim.starters.examples").all) do
+    for _, example in ipairs(require("sim.new.examples").all) do
       local name = example.name
       local topic = sim(("new %s pointed_%s"):format(name, name)).out:match(" help (%S+)\n$")
       assert.matches(ABOUT[name], require("sim.cli.topics").show(topic), 1, true)
@@ -95,7 +95,7 @@ describe("./sim new", function()
     assert.equal(0, sim("new 1 --solution").status)
     assert.equal(after_preamble("challenges/echo_1.lua"), after_preamble(sh:path("echo_1.lua")))
     local ran = sh:run("./echo_1.lua", { cwd = sh.folder,
-      input = dofile("tests/cli/talk.lua")(sh).init() })
+      input = dofile("tests/helpers/talk.lua")(sh).init() })
     assert.matches("init_ok", ran.out)
   end)
 

@@ -3,7 +3,7 @@
 
 local json = require "hearsay.json"
 local policies = require "hearsay.gossip.policies"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local watch = require "sim.commands.watch"
 
 local SMALL = " --node-count 7 --latency 20 --time-limit 3 "

@@ -1,7 +1,7 @@
 -- #full
 -- The starters that new writes.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("a starter", function()
   local sh = shell.open(teardown)

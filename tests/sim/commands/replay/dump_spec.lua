@@ -1,9 +1,9 @@
 -- #full
--- ./sim replay --dump for scripts. tests/supervisor/native and tests/supervisor/servers have
+-- ./sim replay --dump for scripts. tests/sim/supervisor/native and tests/sim/supervisor/servers have
 -- programs and servers.
 
-local shell = dofile("tests/cli/shell.lua")
-local unchanged = dofile("tests/cli/unchanged.lua")
+local shell = dofile("tests/helpers/shell.lua")
+local unchanged = dofile("tests/helpers/unchanged.lua")
 
 local SCRIPT = [[
 local log = require "hearsay.log"

@@ -2,7 +2,7 @@
 -- ./sim replay: every operation, fault and message of a run, in the order of time.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local OPTIONS = "challenges/broadcast_3b.lua --topology line --rate 20 --latency 100 --seed 2 "
   .. "--node-count 3 --time-limit 5 --nemesis partition,kill --nemesis-interval 1 "

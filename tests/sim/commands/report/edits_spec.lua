@@ -1,9 +1,9 @@
 -- #slow
 -- What the user edited is what runs, and what a page or a failing spec shows.
 
-local bench = dofile("tests/sim/bench.lua")
-local built = dofile("tests/cli/built.lua")
-local shell = dofile("tests/cli/shell.lua")
+local bench = dofile("tests/helpers/bench.lua")
+local built = dofile("tests/helpers/built.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local SOLUTION = shell.read("challenges/broadcast_3e.lua")
 local INIT = '{"src":"c1","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1",'
@@ -152,7 +152,7 @@ describe("after an edit,", function()
   end)
 
   it("report and check name the errors and crashes in Maelstrom's logs", function()
-    sh:run(("cp -R tests/page/maelstrom %s"):format(sh:path("theirs")))
+    sh:run(("cp -R tests/sim/pages/maelstrom %s"):format(sh:path("theirs")))
     run("mkdir theirs/node-logs")
     local status = sim("check theirs").status
     sh:write("raises.lua", 'require("hearsay").on("read", function() error("boom") end)')

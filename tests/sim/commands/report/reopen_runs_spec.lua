@@ -2,7 +2,7 @@
 -- ./sim check and ./sim report need only the folder of a run, also of an earlier format.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("a stored run", function()
   local sh = shell.open()

@@ -1,7 +1,7 @@
 -- #full
 -- ./sim report and ./sim check: the page and the verdict of a run that is stored.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local quote = shell.quote
 

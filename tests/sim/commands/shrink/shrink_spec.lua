@@ -2,7 +2,7 @@
 -- ./sim shrink: the smallest run that still fails.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local quote = shell.quote
 

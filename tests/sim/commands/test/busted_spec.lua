@@ -1,7 +1,7 @@
 -- #slow
 -- ./sim test on a user's busted spec.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("a spec that is given to test", function()
   local sh = shell.open(teardown)

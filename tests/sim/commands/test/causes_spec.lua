@@ -1,8 +1,8 @@
 -- #full
 -- The headline and the first rows of a failure name its cause.
 
-local bench = dofile("tests/sim/bench.lua")
-local shell = dofile("tests/cli/shell.lua")
+local bench = dofile("tests/helpers/bench.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local verdicts = require "sim.show.verdict"
 
 local function rows_of(run)

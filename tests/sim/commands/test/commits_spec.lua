@@ -2,7 +2,7 @@
 -- The check of kafka's committed offsets under --converge.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 -- The gaps: what it does with an `offset` of a `key`, and what it lists for that key.
 local NODE = [[local node, logs, kept = require "hearsay", require("hearsay.log").new(), {}

@@ -2,8 +2,8 @@
 -- One small run on each engine. Their own specs are among the slow ones.
 
 local json = require "hearsay.json"
-local native = dofile("tests/supervisor/native/lab.lua")
-local shell = dofile("tests/cli/shell.lua")
+local native = dofile("tests/sim/supervisor/native/lab.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("each engine", function()
   local sh = shell.open()

@@ -1,11 +1,11 @@
 -- #slow
 -- A failing run is repeated at most once, and its next command shows the same finding. Its screens
--- are in tests/screens.
+-- are in tests/sim/screens.
 
 local finding = require "sim.verdict.finding"
 local json = require "hearsay.json"
-local next_steps = dofile("tests/cli/next_steps.lua")
-local shell = dofile("tests/cli/shell.lua")
+local next_steps = dofile("tests/helpers/next_steps.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local KEY = "verdict-record"
 
@@ -183,7 +183,7 @@ describe("the next command shows the same finding #full", function()
     return found.failures[1] and found.failures[1].command or command
   end
 
-  for _, node in ipairs(dofile("tests/cli/broken_nodes.lua")(sh.root)) do
+  for _, node in ipairs(dofile("tests/helpers/broken_nodes.lua")(sh.root)) do
     it("for " .. node.file, function()
       local command = failing_command(node)
       local verdict = verdict_of(command)

@@ -3,7 +3,7 @@
 
 local checkers = require "sim.checkers"
 local memory = require "sim.cli.memory"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local ECHO = " challenges/echo_1.lua "
 

@@ -2,7 +2,7 @@
 -- What a Lua programmer brings to the simulator: modules, coverage, profiles and plain busted.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local sh = shell.open(teardown)
 local SIM = shell.quote(sh.root .. "/sim")

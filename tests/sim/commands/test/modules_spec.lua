@@ -1,6 +1,6 @@
 -- A command loads only the modules that it needs, since loading is most of a short run's time.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("a test of a script", function()
   local sh = shell.open(teardown)

@@ -3,13 +3,13 @@
 
 local names = require "sim.program.find.names"
 local search = require "sim.program.find.search"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 -- Answers init, and nothing else: the runs here have no load.
 local INIT_OK = '{"src":"n0","dest":"c0","body":{"type":"init_ok","in_reply_to":1}}'
 local NODE = "read -r line; echo '" .. INIT_OK .. "'; read -r line\n"
 
-local HAS_SUPERVISOR = not dofile("tests/supervisor/native/lab.lua").obstacle()
+local HAS_SUPERVISOR = not dofile("tests/sim/supervisor/native/lab.lua").obstacle()
 
 local function has(command)
   return os.execute("command -v " .. command .. " >/dev/null")

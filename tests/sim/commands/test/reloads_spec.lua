@@ -1,7 +1,7 @@
 -- #full
 -- The simulator's trial of a Raft script's `save` and `load`, as the commands show it.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local SCRIPT = [[
 local node = require "hearsay"

@@ -1,7 +1,7 @@
 -- #full
 -- ./sim test and scripts that are wrong: it names the operations that went wrong, where and when.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local quote = shell.quote
 

@@ -2,7 +2,7 @@
 -- What the screen says of the slips in a script.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local FLOOD = [[
 local node = require "hearsay"

@@ -3,8 +3,8 @@
 -- and the workload are those of the manual.
 
 local json = require "hearsay.json"
-local page = dofile("tests/docs/page.lua")
-local shell = dofile("tests/cli/shell.lua")
+local page = dofile("tests/project/docs/page.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local sh = shell.open(teardown)
 page.write_borrowed_files("lua/docs/", "<!-- files: outside.md -->", sh.folder)

@@ -3,7 +3,7 @@
 
 local caches = require "sim.base.caches"
 local machine = require "hearsay.machine"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local shims = require "sim.program.shims"
 
 local PYTHON = "/usr/bin/python3"
@@ -100,7 +100,7 @@ describe("a shim", function()
     assert.equal(3, starts())
   end)
 
-  if not dofile("tests/supervisor/native/lab.lua").obstacle() then
+  if not dofile("tests/sim/supervisor/native/lab.lua").obstacle() then
     it("stays a part of the node in virtual time, where it affects the run", function()
       test("app/node.py --virtual-time")
       assert.matches(sh:path("shims/python3"), shell.read(sh:path("store/latest/run.json")), 1,

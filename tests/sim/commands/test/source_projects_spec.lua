@@ -1,7 +1,7 @@
 -- #slow
 -- A project is judged by its source, and never for the habits of its runtime.
 
-local lab = dofile("tests/supervisor/native/lab.lua")
+local lab = dofile("tests/sim/supervisor/native/lab.lua")
 
 local MACH_O = "\xcf\xfa\xed\xfe\x0c\0\0\1(\n"
 local LINE = "maelstrom test -w echo --bin 1_echo/echo --node-count 1\n"
@@ -179,7 +179,7 @@ describe("a project in another language", function()
       ["tool/doc/02-echo/index.md"] = "maelstrom test -w kafka --bin mine",
       ["tool/README.md"] = "maelstrom test -w g-set --bin mine", ["tool/demo/echo.py"] = "" })
     local found = require("sim.program.find.search").programs(sh:path("copy"))
-    local stated = require("sim.grade.test_lines").read(sh:path("copy"), found)
+    local stated = require("sim.challenge.test_lines").read(sh:path("copy"), found)
     assert.same({ 1, { "1" } }, { #found, stated[found[1]].challenges })
   end)
 

@@ -2,7 +2,7 @@
 -- A counter that is wrong because seq-kv answered from an old state.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("a stale read of seq-kv", function()
   local sh = shell.open(teardown)

@@ -2,7 +2,7 @@
 -- The files that ./sim test writes. The same seed gives the same files.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local quote = shell.quote
 

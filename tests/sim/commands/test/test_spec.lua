@@ -2,7 +2,7 @@
 -- ./sim test: the forms in which it takes a program, its statuses, and what it prints where.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local quote = shell.quote
 

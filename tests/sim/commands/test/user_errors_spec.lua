@@ -2,7 +2,7 @@
 -- An error in the user's workload, checker, fault, graph or network is shown once, with its line.
 
 local failure = require "sim.base.failure"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local WORKLOAD = [[
 local w = { operations = { echo = { reply = { echo = require("sim.base.schema").any } } },

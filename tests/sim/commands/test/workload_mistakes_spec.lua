@@ -1,7 +1,7 @@
 -- #slow
 -- A mistake in a user's workload is reported as the workload's, and never as a node's.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("a workload's mistake", function()
   local sh = shell.open(teardown)

@@ -2,7 +2,7 @@
 -- Graphs from files in ./sim test, and the command topology.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local quote = shell.quote
 

@@ -1,7 +1,7 @@
 -- #slow
 -- ./sim watch runs again when a script or one of its modules is saved, and survives errors.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local quote = shell.quote
 

@@ -1,8 +1,8 @@
 -- A short run of each adapter whose packages are there: make test-raft-libraries. It must pass
 -- under faults, and fail in the same run with a bug.
 
-local lab = dofile("tests/supervisor/native/lab.lua")
-local shell = dofile("tests/cli/shell.lua")
+local lab = dofile("tests/sim/supervisor/native/lab.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 -- Answers are often slower than a retry.
 local RUN = "--virtual-time --node-count 3 --concurrency 2n --rate 8 --time-limit 200 --strict "
@@ -28,7 +28,7 @@ local function test(name, argument)
 end
 
 local function try(name)
-  local is_built, _, status = os.execute("tests/findings/libraries/build " .. name)
+  local is_built, _, status = os.execute("tests/sim/findings/libraries/build " .. name)
   if not is_built then
     failed = failed + (status == 77 and 0 or 1)
     return

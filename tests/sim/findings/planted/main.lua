@@ -14,10 +14,10 @@
 -- those (protocols/marks.lua). `seen` takes the first few seeds in which a fact breaks, and counts
 -- those that fail without facts too.
 
-local diagnoses = dofile("tests/findings/verdicts/diagnoses.lua")
+local diagnoses = dofile("tests/sim/findings/verdicts/diagnoses.lua")
 local json = require "hearsay.json"
-local plant = dofile("tests/findings/planted/plant.lua")
-local shell = dofile("tests/cli/shell.lua")
+local plant = dofile("tests/sim/findings/planted/plant.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local function setting(name, default)
   local text = os.getenv(name) or ""
@@ -216,9 +216,9 @@ local function print_scores()
   end
 end
 
-local programs = dofile("tests/findings/planted/programs.lua")
+local programs = dofile("tests/sim/findings/planted/programs.lua")
 local bugs = arg[1] == "libraries" and programs.libraries()
-  or dofile("tests/findings/planted/bugs.lua")
+  or dofile("tests/sim/findings/planted/bugs.lua")
 if arg[1] ~= "libraries" then
   require("sim.base.lists").append(bugs, programs.protocols())
 end

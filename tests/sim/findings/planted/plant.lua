@@ -1,6 +1,6 @@
 -- Plants a bug of bugs.lua in a copy of the project.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local plant = {}
 
@@ -58,7 +58,7 @@ end
 -- Whether the run with these arguments of `test` stays the same while its lines are recorded.
 function plant.is_recordable(sh, bug, arguments, is_without_facts)
   local ran = plant.with(sh, bug, function()
-    return sh:run("./node --lua tests/findings/planted/record.lua " .. arguments,
+    return sh:run("./node --lua tests/sim/findings/planted/record.lua " .. arguments,
       { cwd = sh.folder })
   end, is_without_facts)
   return ran.status == 0, ran.err

@@ -1,7 +1,7 @@
 -- Programs that plant their own bugs with bug=NAME: the protocols here, and the adapters of
 -- challenges/examples. Each gives records as bugs.lua does, and one that `is_unchanged`.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local programs = {}
 
@@ -45,7 +45,7 @@ function programs.protocols()
   for _, protocol in ipairs(PROTOCOLS) do
     add(bugs, protocol.name, protocol, function(bug, argument)
       bug.arguments = ("%s/%s.lua%s%s")
-        :format(protocol.folder or "tests/findings/planted/protocols",
+        :format(protocol.folder or "tests/sim/findings/planted/protocols",
         protocol.name, argument, protocol.options or "")
       bug.has_no_facts, bug.has_marks = protocol.has_no_facts, protocol.has_marks
     end)
@@ -57,7 +57,7 @@ end
 function programs.libraries()
   local bugs = {}
   for _, name in ipairs(LIBRARIES) do
-    local is_built, _, status = os.execute("tests/findings/libraries/build " .. name)
+    local is_built, _, status = os.execute("tests/sim/findings/libraries/build " .. name)
     assert(is_built or status == 77, "cannot build the adapter " .. name)
     if is_built then
       add(bugs, name, LIBRARY_BUGS, function(bug, argument)

@@ -2,15 +2,15 @@
 -- A short run of each planted bug. `make test-planted-bugs` checks the same for the runs that fail.
 
 local lists = require "sim.base.lists"
-local plant = dofile("tests/findings/planted/plant.lua")
-local programs = dofile("tests/findings/planted/programs.lua")
-local shell = dofile("tests/cli/shell.lua")
+local plant = dofile("tests/sim/findings/planted/plant.lua")
+local programs = dofile("tests/sim/findings/planted/programs.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("recording keeps the fingerprint of", function()
   local sh = shell.open(teardown)
   plant.copy(sh)
 
-  local bugs = lists.append(dofile("tests/findings/planted/bugs.lua"), programs.protocols())
+  local bugs = lists.append(dofile("tests/sim/findings/planted/bugs.lua"), programs.protocols())
   for _, bug in ipairs(bugs) do
     it(bug.name, function()
       local program = bug.arguments:gsub(" %-%-.*", "") -- without the options of the search

@@ -94,7 +94,7 @@ end
 
 describe("Viewstamped Replication", function()
   local function last_read(schedule, bug)
-    local nodes = testing.start("tests/findings/planted/protocols/viewstamped.lua",
+    local nodes = testing.start("tests/sim/findings/planted/protocols/viewstamped.lua",
       { nodes = 3, latency = 5, args = { "bug=" .. bug }, strict = true })
     local gone = schedule(nodes)
     leave_out(nodes, gone)

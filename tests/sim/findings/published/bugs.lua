@@ -14,10 +14,10 @@
 --   crash     words of the error with which that run ends instead
 --   native    the name of its reproduction without the simulator, see native/run
 local POSTGRES = "challenges/servers/postgres.lua --consistency-models serializable"
-local MARIADB = "tests/findings/published/mariadb.lua --consistency-models snapshot-isolation"
+local MARIADB = "tests/sim/findings/published/mariadb.lua --consistency-models snapshot-isolation"
 
 local function application(name, argument)
-  return ("tests/findings/published/applications/app.lua app=%s with=%s")
+  return ("tests/sim/findings/published/applications/app.lua app=%s with=%s")
     :format(name, argument or "default")
 end
 
@@ -30,15 +30,15 @@ return {
       [2.347,0,"write",{"key":0,"value":5}], [3.407,2,"read",{"key":0}]]' --latency 5 --faults
       pause:n2@1-3.7,hold:n0/n2@1-3.703,hold:n1/n2@1-3.708 --strict --seed 19]=] },
   { name = "etcd revoked lease", source = "https://github.com/etcd-io/etcd/issues/15247",
-    program = "etcd", version = "3.4.23", explore = "tests/findings/published/etcd_lease.lua",
+    program = "etcd", version = "3.4.23", explore = "tests/sim/findings/published/etcd_lease.lua",
     shows = "renewed the lease", cause = "wal hang at n2",
-    shrunk = [=[tests/findings/published/etcd_lease.lua
-      -w tests/findings/published/lease_workload.lua
+    shrunk = [=[tests/sim/findings/published/etcd_lease.lua
+      -w tests/sim/findings/published/lease_workload.lua
       --node-count 3 --time-limit 9 --load '[[0.98,1,"put"], [7.85,0,"renew"],
       [8.92,1,"renew"]]' --faults stuck-disk:n2@0.5-8.5 --strict --seed 2]=] },
   { name = "etcd two lock holders", source = "https://github.com/etcd-io/etcd/issues/11456",
     program = "etcd", conda = "etcd", version = "3.4.3",
-    explore = "tests/findings/published/etcd_lock.lua",
+    explore = "tests/sim/findings/published/etcd_lock.lua",
     shows = "%f[%a]ids?%f[%A]" },
   { name = "PostgreSQL G2-item", source = "https://jepsen.io/analyses/postgresql-12.3",
     program = "postgres", conda = "postgresql", version = "12.3", explore = POSTGRES,
@@ -54,9 +54,9 @@ return {
 
   -- The search was not tuned on these.
   { name = "NATS lost write", source = "https://github.com/nats-io/nats-server/issues/7564",
-    program = "nats-server", version = "2.9.10", explore = "tests/findings/published/nats.lua",
+    program = "nats-server", version = "2.9.10", explore = "tests/sim/findings/published/nats.lua",
     shows = "%f[%a]ids?%f[%A]", cause = "and with it unsynced writes",
-    shrunk = [=[tests/findings/published/nats.lua -w unique-ids --node-count 3 --time-limit 20
+    shrunk = [=[tests/sim/findings/published/nats.lua -w unique-ids --node-count 3 --time-limit 20
       --concurrency 2n --load '[[4.3,1,"generate"], [4.7,2,"generate"], [4.8,3,"generate"],
       [4.8,4,"generate"], [5,5,"generate"], [5.3,0,"generate"], [5.4,0,"generate"],
       [5.6,1,"generate"], [5.9,2,"generate"], [5.9,3,"generate"], [6.1,4,"generate"],
@@ -67,7 +67,7 @@ return {
     program = "mariadbd", version = "10.11", explore = MARIADB, shows = "G%-[sn]",
     style = "dense load", cause = "the txn of 2.355 s sends",
     control = { explore = MARIADB .. " snapshot=ON" },
-    shrunk = [=[tests/findings/published/mariadb.lua -w txn-list-append --node-count 1
+    shrunk = [=[tests/sim/findings/published/mariadb.lua -w txn-list-append --node-count 1
       --time-limit 3
       --concurrency 10 --max-writes-per-key 3 --load '[[2.35512,6,"txn",[["r",237,null],
       ["append",238,1]]], [2.36165,7,"txn",[["r",238,null], ["r",240,null]]],
@@ -76,8 +76,8 @@ return {
       --consistency-models snapshot-isolation --seed 3]=] },
   { name = "Consul stale read", source = "https://aphyr.com/posts/316",
     program = "consul", conda = "consul", version = "1.7.3",
-    explore = "tests/supervisor/servers/consul.lua reads=default", shows = "linearizable",
-    control = { explore = "tests/supervisor/servers/consul.lua" } },
+    explore = "tests/sim/supervisor/servers/consul.lua reads=default", shows = "linearizable",
+    control = { explore = "tests/sim/supervisor/servers/consul.lua" } },
 
   -- Libraries in small applications. The checklist was made with the first five in mind.
   { name = "pg without error handlers", source = "https://node-postgres.com/apis/pool#error",
@@ -112,22 +112,22 @@ return {
       --faults reset:db@1-1.01,pause:app@1.4-2]=] },
 
   -- explore found these. We know of no report.
-  { name = "Kysely open transaction", source = "tests/findings/published/native/kysely.js",
+  { name = "Kysely open transaction", source = "tests/sim/findings/published/native/kysely.js",
     version = "0.28.21", explore = application("kysely"), shows = "lost", native = "kysely",
     control = { explore = application("kysely", "no-timeout") },
     direct = [=[--time-limit 6 --concurrency 3 --load '[[1,0,"add",0], [5,1,"add",1]]'
       --faults pause:db@0.5-3.5 --quiet-time 15]=] },
-  { name = "TypeORM open transaction", source = "tests/findings/published/native/typeorm.js",
+  { name = "TypeORM open transaction", source = "tests/sim/findings/published/native/typeorm.js",
     version = "1.1.4", explore = application("typeorm"), shows = "lost", native = "typeorm",
     control = { explore = application("typeorm", "no-timeout") },
     direct = [=[--time-limit 8 --concurrency 3 --load '[[1,0,"add",0], [6.5,1,"add",1]]'
       --faults pause:db@0.5-5.5 --quiet-time 15]=] },
-  { name = "postgres.js unseen changes", source = "tests/findings/published/native/outbox.js",
+  { name = "postgres.js unseen changes", source = "tests/sim/findings/published/native/outbox.js",
     version = "4.4.0", explore = application("outbox"), shows = "stuck", native = "outbox",
     control = { explore = application("outbox", "exit") },
     direct = [=[--time-limit 7 --load '[[6,0,"add",1]]'
       --faults power:worker@1-1.5,kill:db@2-2.1]=] },
-  { name = "bee-queue spinning worker", source = "tests/findings/published/native/bee_queue.js",
+  { name = "bee-queue spinning worker", source = "tests/sim/findings/published/native/bee_queue.js",
     version = "2.0.0", explore = application("bee_queue"), shows = "spun", native = "bee_queue",
     control = { explore = application("bee_queue", "await-ready") }, by_luck = true,
     direct = [=[--time-limit 4 --latency 50 --load '[[3.5,0,"add",1]]'

@@ -2,12 +2,12 @@
 -- since they run in scripts/isolated. ONLY and QUICK choose the bugs, as in main.lua. With the
 -- argument `shrunk`, this takes only the bugs that published_spec.lua runs.
 
-local servers = dofile("tests/findings/published/servers.lua")
+local servers = dofile("tests/sim/findings/published/servers.lua")
 
 local ONLY = os.getenv("ONLY") or ""
 local IS_QUICK = (os.getenv("QUICK") or "") ~= ""
 
-for _, bug in ipairs(dofile("tests/findings/published/bugs.lua")) do
+for _, bug in ipairs(dofile("tests/sim/findings/published/bugs.lua")) do
   if arg[1] == "shrunk" then
     if bug.shrunk then
       servers.install(bug)

@@ -9,15 +9,15 @@
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
-local servers = dofile("tests/findings/published/servers.lua")
-local shell = dofile("tests/cli/shell.lua")
+local servers = dofile("tests/sim/findings/published/servers.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local function setting(name, default)
   local text = os.getenv(name) or ""
   return text ~= "" and text or default
 end
 
-local MEASURE = arg[1] .. "/tests/bench/measure family - "
+local MEASURE = arg[1] .. "/tests/project/bench/measure family - "
 local IS_QUICK = setting("QUICK")
 local counts = { ok = 0, FAIL = 0, skip = 0, miss = 0 }
 
@@ -110,7 +110,7 @@ end
 
 local function try_natively(bug, prefix)
   for _, case in ipairs({ { bug.native, "^BUG" }, { bug.native .. " control", "^OK" } }) do
-    local command = "tests/findings/published/native/run " .. case[1]
+    local command = "tests/sim/findings/published/native/run " .. case[1]
     local out = shell.output(("%s %s 2>&1; true"):format(prefix, command))
     report(out:match("[^\n]*$"):find(case[2]) and "ok" or "FAIL", "%s\n     %s", command,
       (out:gsub("\n", "\n     ")))
@@ -129,7 +129,7 @@ local function reproduce(bug)
   end
 end
 
-for _, bug in ipairs(dofile("tests/findings/published/bugs.lua")) do
+for _, bug in ipairs(dofile("tests/sim/findings/published/bugs.lua")) do
   assert(bug.direct or not bug.by_luck, bug.name .. ": by_luck needs direct")
   local is_chosen = bug.name:find(setting("ONLY", ""), 1, true)
   if is_chosen and bug.direct then

@@ -1,6 +1,6 @@
 -- Finds the server of a published bug, see bugs.lua.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local servers = {}
 
@@ -11,7 +11,7 @@ local function can(command)
   return os.execute(("(%s) >/dev/null 2>&1"):format(command))
 end
 
-local PACKAGES, INSTALLED = "tests/findings/published/applications/package.json",
+local PACKAGES, INSTALLED = "tests/sim/findings/published/applications/package.json",
   "vendor/local/applications"
 
 local function has_libraries()

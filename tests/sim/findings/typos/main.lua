@@ -1,14 +1,14 @@
 -- Scores how well the screen of `test` names a typo: `make test-typos`.
 --
---     ./node --lua tests/findings/typos/main.lua [tuned|scored [SIM]]
+--     ./node --lua tests/sim/findings/typos/main.lua [tuned|scored [SIM]]
 --
 -- It misspells each string, field and method of some scripts in turn. A typo counts if it changes
 -- the fingerprint or the exit status. It is named if the screen has the misspelt word, or its line.
 -- The diagnosis was tuned on one set of scripts only, so the score is that of the other. SIM is the
 -- program to score, such as the ./sim of a release.
 
-local misspell = dofile("tests/findings/typos/misspell.lua")
-local shell = dofile("tests/cli/shell.lua")
+local misspell = dofile("tests/sim/findings/typos/misspell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local WEAK_TXN = "txn-rw-register --consistency-models read-uncommitted"
 local SETS = {

@@ -2,14 +2,14 @@
 -- its source, a network, an engine and a command. Either the canary dies, or the result says that
 -- the fault was idle or left out. And all renderings of one result have the same mark.
 
-local workspace = dofile("tests/findings/verdicts/workspace.lua")
+local workspace = dofile("tests/sim/findings/verdicts/workspace.lua")
 local engines = require "sim.engines"
 local faults = require "sim.nemesis.faults"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
-local native = dofile("tests/supervisor/native/lab.lua")
+local native = dofile("tests/sim/supervisor/native/lab.lua")
 local randoms = require "hearsay.random"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local sources = require "sim.nemesis.sources"
 
 local canaries = {}
@@ -69,7 +69,7 @@ local function programs_for(name, is_quick)
   end
   local has_supervisor = not native.obstacle()
   if symptoms.lua then
-    local script = "tests/findings/verdicts/canary.lua"
+    local script = "tests/sim/findings/verdicts/canary.lua"
     for _ = 1, 4 do
       add(engines.lua, script, symptoms.lua)
     end
@@ -83,15 +83,15 @@ local function programs_for(name, is_quick)
   end
   if symptoms.server and has_supervisor then
     table.insert(found, { engine = engines.supervised,
-      options = "tests/findings/verdicts/canary_server.lua",
+      options = "tests/sim/findings/verdicts/canary_server.lua",
       symptom = "symptom=" .. symptoms.server })
   end
   if symptoms.c and has_supervisor then
-    add(engines.supervised, "--native tests/findings/verdicts/canary.c", symptoms.c)
+    add(engines.supervised, "--native tests/sim/findings/verdicts/canary.c", symptoms.c)
   end
   if symptoms.c and not is_quick and native.can("node --version && echo 'int main(void) {}' | "
     .. "clang --target=wasm32-wasi -x c -o /dev/null -") then
-    add(engines.wasm, "--wasm tests/findings/verdicts/canary.c", symptoms.c)
+    add(engines.wasm, "--wasm tests/sim/findings/verdicts/canary.c", symptoms.c)
   end
   return found
 end

@@ -2,16 +2,16 @@
 -- engine. The simulator must find nothing, give a reason if it refuses, and print commands that
 -- repeat their runs.
 
-local workspace = dofile("tests/findings/verdicts/workspace.lua")
+local workspace = dofile("tests/sim/findings/verdicts/workspace.lua")
 local engines = require "sim.engines"
 local faults = require "sim.nemesis.faults"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
-local native = dofile("tests/supervisor/native/lab.lua")
+local native = dofile("tests/sim/supervisor/native/lab.lua")
 local randoms = require "hearsay.random"
-local faulty_nodes = dofile("tests/findings/verdicts/faulty_nodes.lua")
-local shell = dofile("tests/cli/shell.lua")
-local solutions = dofile("tests/sim/solutions.lua")
+local faulty_nodes = dofile("tests/sim/findings/verdicts/faulty_nodes.lua")
+local shell = dofile("tests/helpers/shell.lua")
+local solutions = dofile("tests/challenges/solutions.lua")
 
 local combinations = {}
 
@@ -82,7 +82,7 @@ end
 
 ---@class Combination
 ---@field random table
----@field solution table see tests/sim/solutions.lua
+---@field solution table see tests/challenges/solutions.lua
 ---@field workload string
 ---@field engine table see sim.engines
 ---@field program string

@@ -1,12 +1,12 @@
 -- Wraps each correct solution so that it spoils one kind of reply, on one node or on all. The
 -- simulator must catch each faulty node, unless ALLOWED says why its workload allows that.
 
-local workspace = dofile("tests/findings/verdicts/workspace.lua")
-local diagnoses = dofile("tests/findings/verdicts/diagnoses.lua")
+local workspace = dofile("tests/sim/findings/verdicts/workspace.lua")
+local diagnoses = dofile("tests/sim/findings/verdicts/diagnoses.lua")
 local lists = require "sim.base.lists"
 local randoms = require "hearsay.random"
-local shell = dofile("tests/cli/shell.lua")
-local solutions = dofile("tests/sim/solutions.lua")
+local shell = dofile("tests/helpers/shell.lua")
+local solutions = dofile("tests/challenges/solutions.lua")
 
 local faulty_nodes = {}
 
@@ -50,7 +50,7 @@ local ALLOWED = {
 }
 
 ---@class FaultyNode
----@field solution table see tests/sim/solutions.lua
+---@field solution table see tests/challenges/solutions.lua
 ---@field workload string
 ---@field mistake string
 ---@field request string
@@ -120,7 +120,7 @@ end
 ---@return string
 function faulty_nodes.write(at, faulty)
   at.sh:write("faulty.lua", ("(function(...)\n%s\nend)(%q, %q, %q)\n%s"):format(
-    shell.read("tests/findings/verdicts/wrong_replies.lua"), faulty.mistake, faulty.request,
+    shell.read("tests/sim/findings/verdicts/wrong_replies.lua"), faulty.mistake, faulty.request,
       faulty.victim,
     (shell.read(faulty.solution.path):gsub("^#![^\n]*", ""))))
   return "faulty.lua"

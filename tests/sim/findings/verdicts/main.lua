@@ -7,10 +7,10 @@
 -- A combination or a canary depends only on its seed. The faulty nodes are drawn from all whose
 -- names have the text; a large COUNT takes them all. VERBOSE=1 prints a line for each.
 
-local canaries = dofile("tests/findings/verdicts/canaries.lua")
-local combinations = dofile("tests/findings/verdicts/combinations.lua")
-local workspace = dofile("tests/findings/verdicts/workspace.lua")
-local faulty_nodes = dofile("tests/findings/verdicts/faulty_nodes.lua")
+local canaries = dofile("tests/sim/findings/verdicts/canaries.lua")
+local combinations = dofile("tests/sim/findings/verdicts/combinations.lua")
+local workspace = dofile("tests/sim/findings/verdicts/workspace.lua")
+local faulty_nodes = dofile("tests/sim/findings/verdicts/faulty_nodes.lua")
 
 local function setting(name, default)
   local text = os.getenv(name) or ""

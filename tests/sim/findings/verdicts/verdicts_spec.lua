@@ -1,11 +1,11 @@
 -- #full
 -- A few of the combinations, canaries and faulty nodes. main.lua runs many more.
 
-local canaries = dofile("tests/findings/verdicts/canaries.lua")
-local combinations = dofile("tests/findings/verdicts/combinations.lua")
-local workspace = dofile("tests/findings/verdicts/workspace.lua")
+local canaries = dofile("tests/sim/findings/verdicts/canaries.lua")
+local combinations = dofile("tests/sim/findings/verdicts/combinations.lua")
+local workspace = dofile("tests/sim/findings/verdicts/workspace.lua")
 local faults = require "sim.nemesis.faults"
-local faulty_nodes = dofile("tests/findings/verdicts/faulty_nodes.lua")
+local faulty_nodes = dofile("tests/sim/findings/verdicts/faulty_nodes.lua")
 
 local FIRST_SEED = 100001 -- beyond those of the long runs
 local COMBINATIONS, FAULTY_NODES = 20, 20

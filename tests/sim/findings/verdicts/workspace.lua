@@ -2,7 +2,7 @@
 -- simulator makes a mistake.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local Workspace = {}
 Workspace.__index = Workspace

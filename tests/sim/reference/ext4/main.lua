@@ -5,11 +5,11 @@
 -- names and, for each file, the same bytes. SEEDS and FIRST choose the sequences, and ONLY their
 -- kind.
 
-local lab = dofile("tests/supervisor/native/lab.lua")
+local lab = dofile("tests/sim/supervisor/native/lab.lua")
 local lists = require "sim.base.lists"
-local nodes = dofile("tests/reference/ext4/nodes.lua")
-local sequences = dofile("tests/reference/ext4/sequences.lua")
-local shell = dofile("tests/cli/shell.lua")
+local nodes = dofile("tests/sim/reference/ext4/nodes.lua")
+local sequences = dofile("tests/sim/reference/ext4/sequences.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local sorted = require "hearsay.sorted"
 
 local SEEDS, FIRST = tonumber(os.getenv("SEEDS")) or 30, tonumber(os.getenv("FIRST")) or 1
@@ -25,7 +25,7 @@ end
 
 -- Returns the results of the calls and the files that are left; or nil and what went wrong.
 local function on_ext4(steps)
-  local ran = sh:run(("unshare --mount %s/tests/reference/ext4/image %s '%s'")
+  local ran = sh:run(("unshare --mount %s/tests/sim/reference/ext4/image %s '%s'")
     :format(shell.quote(sh.root), sh.folder, steps))
   if ran.status ~= 0 then
     return nil, ran.err

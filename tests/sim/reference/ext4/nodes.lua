@@ -12,7 +12,7 @@ local Node = {}
 Node.__index = Node
 
 function nodes.build(path)
-  assert(os.execute(("cc -O1 -o %s tests/reference/ext4/player.c"):format(path)))
+  assert(os.execute(("cc -O1 -o %s tests/sim/reference/ext4/player.c"):format(path)))
 end
 
 function nodes.start(path)

@@ -2,7 +2,7 @@
 
 local catalogue = dofile("scripts/atlas_catalogue.lua")
 local challenges = require "sim.options.challenges"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 ---@class maelstrom.Case
 ---@field name string for ONLY

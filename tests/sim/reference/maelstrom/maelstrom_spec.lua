@@ -1,10 +1,10 @@
 -- `make test-maelstrom`, with a mock in place of Maelstrom.
 
-local cases = dofile("tests/reference/maelstrom/cases.lua")
+local cases = dofile("tests/sim/reference/maelstrom/cases.lua")
 local challenges = require "sim.options.challenges"
-local isolation = dofile("tests/cli/isolation.lua")
-local report = dofile("tests/reference/maelstrom/report.lua")
-local shell = dofile("tests/cli/shell.lua")
+local isolation = dofile("tests/helpers/isolation.lua")
+local report = dofile("tests/sim/reference/maelstrom/report.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 -- Like the launcher of 0.2.3, it finds its files beside $0, and stores in the current folder.
 local MOCK = [[
@@ -41,7 +41,7 @@ describe("make test-maelstrom", function()
     sh:write("a release/status", tostring(mock.status or 0))
     sh:write("a release/results.edn", mock.results or RESULTS:format(99, true))
     sh:write("a release/history.edn", mock.history or HISTORY:format(1))
-    return sh:run(("ONLY=%s %s ./node --lua tests/reference/maelstrom/main.lua %s"):format(only,
+    return sh:run(("ONLY=%s %s ./node --lua tests/sim/reference/maelstrom/main.lua %s"):format(only,
       variables or "MAELSTROM=" .. shell.quote(launcher), shell.quote(sh:path("the runs"))))
   end
 

@@ -2,13 +2,13 @@
 --
 -- The argument is the folder for the runs. MAELSTROM names the launcher, and ONLY one case.
 
-local cases = dofile("tests/reference/maelstrom/cases.lua")
+local cases = dofile("tests/sim/reference/maelstrom/cases.lua")
 local format = require "sim.base.format"
-local isolation = dofile("tests/cli/isolation.lua")
+local isolation = dofile("tests/helpers/isolation.lua")
 local lists = require "sim.base.lists"
-local report = dofile("tests/reference/maelstrom/report.lua")
-local run = dofile("tests/reference/maelstrom/run.lua")
-local shell = dofile("tests/cli/shell.lua")
+local report = dofile("tests/sim/reference/maelstrom/report.lua")
+local run = dofile("tests/sim/reference/maelstrom/run.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local system = require "sim.base.system"
 
 local FOLDER = assert(arg[1], "usage: main.lua FOLDER")

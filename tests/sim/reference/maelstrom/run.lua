@@ -2,7 +2,7 @@
 
 local edn_reader = require "sim.store.edn_reader"
 local failure = require "sim.base.failure"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local system = require "sim.base.system"
 
 local ROOT = shell.output("pwd")

@@ -91,7 +91,7 @@ def main():
     parts = [part for part in all_parts() if re.search(os.getenv("ONLY", ""), part.name)
              and (part.is_quick or not os.getenv("QUICK"))]
     if not parts:
-        sys.exit("ONLY matches no part: see tests/reference/suites/parts.py")
+        sys.exit("ONLY matches no part: see tests/sim/reference/suites/parts.py")
     with ThreadPoolExecutor(2) as pool:
         counts = pool.map(compare, parts, [part.command() for part in parts])
         passed, explained, failed = map(sum, zip(*counts))

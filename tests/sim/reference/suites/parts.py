@@ -9,7 +9,7 @@ from pathlib import Path
 
 Part = collections.namedtuple("Part", "name command is_quick")
 HERE = Path(__file__).resolve().parent
-ROOT = HERE.parents[2]
+ROOT = HERE.parents[3]
 BUILD = ROOT / "build/suites"
 
 CPYTHON = """socket socketserver epoll poll select selectors fcntl shutil posix os threading signal

@@ -1,8 +1,8 @@
 -- #full
 -- The instructions of arm64 that tell the time or give random bits.
 
-local lab = dofile("tests/supervisor/native/lab.lua")
-local shell = dofile("tests/cli/shell.lua")
+local lab = dofile("tests/sim/supervisor/native/lab.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("on arm64", function()
   if not lab.is_arm64 or lab.obstacle() then
@@ -10,7 +10,7 @@ describe("on arm64", function()
     return
   end
   local sh = lab.open(teardown)
-  lab.build(sh, { build = 'cc -o instructions "$root/tests/supervisor/arm64/instructions.c"' })
+  lab.build(sh, { build = 'cc -o instructions "$root/tests/sim/supervisor/arm64/instructions.c"' })
 
   -- Returns what the program says, and the simulator's own stderr.
   local function run()

@@ -2,7 +2,7 @@
 -- Real programs and servers on arm64. The runs are short, since they are meant for an emulator.
 
 local json = require "hearsay.json"
-local lab = dofile("tests/supervisor/native/lab.lua")
+local lab = dofile("tests/sim/supervisor/native/lab.lua")
 
 local BROADCAST = "-w broadcast --virtual-time --node-count 2 --time-limit 2 --rate 20 "
   .. "--quiet-time 2 --faults partition@0.3-0.6,pause@0.8-1,skew@0.5-1.5,stall@0-2 --bin "

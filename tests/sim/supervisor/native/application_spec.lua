@@ -2,7 +2,7 @@
 -- Server files of applications: roles, files beside them, prepared disks and client programs.
 
 local json = require "hearsay.json"
-local lab = dofile("tests/supervisor/native/lab.lua")
+local lab = dofile("tests/sim/supervisor/native/lab.lua")
 local lists = require "sim.base.lists"
 
 describe("an application", function()

@@ -1,7 +1,7 @@
 -- #full
 -- What a native program sees in virtual time: its files, its clocks, its ways to wait.
 
-local lab = dofile("tests/supervisor/native/lab.lua")
+local lab = dofile("tests/sim/supervisor/native/lab.lua")
 
 describe("a native program in virtual time", function()
   if lab.obstacle() then

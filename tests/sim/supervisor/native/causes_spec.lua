@@ -1,7 +1,7 @@
 -- #full
 -- Mistakes of programs that Maelstrom shows only sometimes, or that would make a run endless.
 
-local lab = dofile("tests/supervisor/native/lab.lua")
+local lab = dofile("tests/sim/supervisor/native/lab.lua")
 
 describe("a program", function()
   if lab.obstacle() then

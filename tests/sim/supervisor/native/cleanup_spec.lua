@@ -1,7 +1,7 @@
 -- #full
 -- No process of a native program outlives its run.
 
-local lab = dofile("tests/supervisor/native/lab.lua")
+local lab = dofile("tests/sim/supervisor/native/lab.lua")
 
 describe("the processes of a run in virtual time", function()
   if lab.obstacle() then

@@ -1,7 +1,7 @@
 -- #full
 -- Go's race detector in virtual time.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local ECHO = [[package main
 import ("encoding/json"; "os"; "time")

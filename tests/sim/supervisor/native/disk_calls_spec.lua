@@ -1,14 +1,14 @@
 -- #full
 -- File calls under the supervisor do as on ext4. `make test-ext4` draws many more such sequences.
 
-local lab = dofile("tests/supervisor/native/lab.lua")
+local lab = dofile("tests/sim/supervisor/native/lab.lua")
 local lists = require "sim.base.lists"
-local nodes = dofile("tests/reference/ext4/nodes.lua")
+local nodes = dofile("tests/sim/reference/ext4/nodes.lua")
 local sorted = require "hearsay.sorted"
 
 local OPEN = "o0,0,0,1 o1,0,0,1 d " -- two open files of the file 0
 
--- Steps of tests/reference/ext4/player.c, and the results of the last calls. -5 is EIO, and -28
+-- Steps of tests/sim/reference/ext4/player.c, and the results of the last calls. -5 is EIO, and -28
 -- ENOSPC.
 local RESULTS = {
   { "needs a block for a hole", "t0,8192 F1 w0,4096,1,0", "/-28" },

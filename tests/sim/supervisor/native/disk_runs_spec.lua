@@ -2,7 +2,7 @@
 -- Faults of a server's disk, in whole runs.
 
 local kinds = require "sim.base.kinds"
-local lab = dofile("tests/supervisor/native/lab.lua")
+local lab = dofile("tests/sim/supervisor/native/lab.lua")
 local options = require "sim.options"
 local runner = require "sim.run.runner"
 local stage = require "sim.run.stage"
@@ -10,7 +10,7 @@ local stage = require "sim.run.stage"
 local LOAD = [==[--time-limit 4 --load '[[0.5,0,"add",1],[1.5,0,"add",2]]' ]==]
 
 local function describe_run(line)
-  return (options.describe(kinds.command_words("tests/supervisor/native/programs/numbers.lua "
+  return (options.describe(kinds.command_words("tests/sim/supervisor/native/programs/numbers.lua "
     .. line)))
 end
 

@@ -4,7 +4,7 @@
 local clusters = require "sim.run.cluster"
 local data_folder = require "sim.run.data_folder"
 local faults = require "sim.nemesis.faults"
-local lab = dofile("tests/supervisor/native/lab.lua")
+local lab = dofile("tests/sim/supervisor/native/lab.lua")
 local options = require "sim.options"
 
 -- The steps of a case, each of which takes a second:
@@ -101,7 +101,7 @@ local function specify(cases, ...)
 end
 
 describe("the disk of a script", function()
-  specify(CASES, "tests/supervisor/native/programs/records.lua")
+  specify(CASES, "tests/sim/supervisor/native/programs/records.lua")
 end)
 
 describe("the disk under the supervisor", function()

@@ -1,8 +1,8 @@
 -- #full
 -- ./sim replay --dump for programs and servers, read with the real tools.
 
-local lab = dofile("tests/supervisor/native/lab.lua")
-local unchanged = dofile("tests/cli/unchanged.lua")
+local lab = dofile("tests/sim/supervisor/native/lab.lua")
+local unchanged = dofile("tests/helpers/unchanged.lua")
 
 local function with(tool, name, test)
   if lab.can("command -v " .. tool) then

@@ -1,7 +1,7 @@
 -- #full
 -- The timeline of a real server: its exits, its shutdown, and the power of its machine.
 
-local lab = dofile("tests/supervisor/native/lab.lua")
+local lab = dofile("tests/sim/supervisor/native/lab.lua")
 
 describe("a server", function()
   if lab.obstacle() then

@@ -1,8 +1,8 @@
 -- #full
 -- What the machine around the supervisor forbids or lacks, and what a run leaves on it.
 
-local lab = dofile("tests/supervisor/native/lab.lua")
-local shell = dofile("tests/cli/shell.lua")
+local lab = dofile("tests/sim/supervisor/native/lab.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("the supervisor", function()
   if lab.obstacle() then

@@ -1,7 +1,7 @@
 -- What the specs of native programs share: a folder with the programs, and runs in it.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local lab = {}
 
@@ -29,11 +29,11 @@ function lab.obstacle()
   return not lab.can(check) and "skipped: " .. shell.output(check) or nil
 end
 
---- Returns a shell (tests/cli/shell.lua) whose folder has a copy of
--- tests/supervisor/native/programs.
+--- Returns a shell (tests/helpers/shell.lua) whose folder has a copy of
+-- tests/sim/supervisor/native/programs.
 function lab.open(teardown)
   local sh = shell.open(teardown)
-  assert(lab.can(("cp -R tests/supervisor/native/programs/. %s"):format(sh.folder)))
+  assert(lab.can(("cp -R tests/sim/supervisor/native/programs/. %s"):format(sh.folder)))
 
   --- Runs the simulator in the folder.
   function sh.sim(arguments, before)

@@ -3,7 +3,7 @@
 -- `has` succeeds if the language is installed. `build` and `command` are for a shell in a copy of
 -- that folder. Those that are `quick` run in make test. `max_stops` is the aim for an operation.
 
-local lab = dofile("tests/supervisor/native/lab.lua")
+local lab = dofile("tests/sim/supervisor/native/lab.lua")
 
 local CRATES = "/usr/share/cargo/registry" -- Debian's
 local HAS_CRATES = ("cargo --version && ls -d %s/tokio-1* %s/serde_json-1*"):format(CRATES, CRATES)

@@ -3,8 +3,8 @@
 -- runs all (LANGUAGES=all), also in real time, and on a machine that it keeps busy.
 
 local json = require "hearsay.json"
-local lab = dofile("tests/supervisor/native/lab.lua")
-local shell = dofile("tests/cli/shell.lua")
+local lab = dofile("tests/sim/supervisor/native/lab.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local IS_FULL = os.getenv("LANGUAGES") == "all"
 local BUILD = os.getenv("HEARSAY_BUILD") or "build/cc"
@@ -42,7 +42,7 @@ describe("a program in virtual time", function()
   end
 
   local languages = {}
-  for _, language in ipairs(dofile("tests/supervisor/native/languages.lua")) do
+  for _, language in ipairs(dofile("tests/sim/supervisor/native/languages.lua")) do
     if not lab.can(language.has) then
       pending(("skipped: %s is not installed"):format(language.name))
     elseif IS_FULL or language.is_quick then

@@ -1,7 +1,7 @@
 -- #full
 -- How the programs of a server end: SIGTERM, resets of their connections, and exits of their own.
 
-local lab = dofile("tests/supervisor/native/lab.lua")
+local lab = dofile("tests/sim/supervisor/native/lab.lua")
 local lists = require "sim.base.lists"
 
 describe("a server", function()

@@ -2,7 +2,7 @@
 -- A power failure loses what a program has not synced, and nothing else.
 
 local json = require "hearsay.json"
-local lab = dofile("tests/supervisor/native/lab.lua")
+local lab = dofile("tests/sim/supervisor/native/lab.lua")
 
 local LOAD = "-w unique-ids --node-count 2 --concurrency 60 --rate 200 --time-limit 2 --no-report "
   .. "--sync-time 5 --json "

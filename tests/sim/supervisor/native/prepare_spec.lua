@@ -1,7 +1,7 @@
 -- #full
 -- Prepared disks between commands.
 
-local lab = dofile("tests/supervisor/native/lab.lua")
+local lab = dofile("tests/sim/supervisor/native/lab.lua")
 
 describe("prepare", function()
   if lab.obstacle() then

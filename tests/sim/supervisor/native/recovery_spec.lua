@@ -2,7 +2,7 @@
 -- What a server must do after a fault, and how its exits are judged.
 
 local json = require "hearsay.json"
-local lab = dofile("tests/supervisor/native/lab.lua")
+local lab = dofile("tests/sim/supervisor/native/lab.lua")
 local lists = require "sim.base.lists"
 local verdicts = require "sim.show.verdict"
 

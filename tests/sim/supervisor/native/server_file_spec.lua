@@ -2,7 +2,7 @@
 -- Server files: their programs, their clients, and what a user hears of a mistake.
 
 local json = require "hearsay.json"
-local lab = dofile("tests/supervisor/native/lab.lua")
+local lab = dofile("tests/sim/supervisor/native/lab.lua")
 
 describe("a server file", function()
   if lab.obstacle() then

@@ -1,8 +1,8 @@
 -- #full
 -- Maelstrom's rules do not apply to a real server.
 
-local desk = dofile("tests/findings/verdicts/workspace.lua")
-local lab = dofile("tests/supervisor/native/lab.lua")
+local desk = dofile("tests/sim/findings/verdicts/workspace.lua")
+local lab = dofile("tests/sim/supervisor/native/lab.lua")
 local lists = require "sim.base.lists"
 
 -- A server that answers each line with the value of that Python expression.

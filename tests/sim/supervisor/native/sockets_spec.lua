@@ -2,8 +2,8 @@
 -- The sockets of a server: that they behave as Linux's do, also under faults, and are never real.
 
 local json = require "hearsay.json"
-local lab = dofile("tests/supervisor/native/lab.lua")
-local shell = dofile("tests/cli/shell.lua")
+local lab = dofile("tests/sim/supervisor/native/lab.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("the sockets of a server", function()
   if lab.obstacle() then

@@ -1,7 +1,7 @@
 -- #full
 -- A thread that computes without a system call, while another one could run.
 
-local lab = dofile("tests/supervisor/native/lab.lua")
+local lab = dofile("tests/sim/supervisor/native/lab.lua")
 
 describe("a busy thread", function()
   if lab.obstacle() then

@@ -2,7 +2,7 @@
 -- The stories of applications: roles, the witness's value, and the requests that faults strike.
 
 local json = require "hearsay.json"
-local lab = dofile("tests/supervisor/native/lab.lua")
+local lab = dofile("tests/sim/supervisor/native/lab.lua")
 local lists = require "sim.base.lists"
 
 describe("the story of an application", function()

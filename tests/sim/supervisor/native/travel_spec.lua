@@ -2,8 +2,8 @@
 -- That a server's run does not depend on the rest of the machine, and says what it does depend on.
 
 local json = require "hearsay.json"
-local lab = dofile("tests/supervisor/native/lab.lua")
-local shell = dofile("tests/cli/shell.lua")
+local lab = dofile("tests/sim/supervisor/native/lab.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("the run of a server", function()
   if lab.obstacle() then

@@ -6,14 +6,14 @@ local cells = require "sim.verdict.cells"
 local schedule = require "sim.explore.schedule"
 local decide = require "sim.verdict.decide"
 local draw = require "sim.explore.draw"
-local lab = dofile("tests/supervisor/native/lab.lua")
+local lab = dofile("tests/sim/supervisor/native/lab.lua")
 local plans = require "sim.explore.plan"
 local policy = require "sim.verdict.policy"
 local runner = require "sim.run.runner"
 local calibration = require "sim.calibration"
 local verdicts = require "sim.show.verdict"
 
-local SERVICE = "tests/findings/planted/service/service.lua"
+local SERVICE = "tests/sim/findings/planted/service/service.lua"
 
 local CASES = {
   { mistake = "no-fencing", writes = "leased", cell = "pause of app", value = "at each step" },

@@ -3,7 +3,7 @@
 
 local json = require "hearsay.json"
 local msgpack = require "sim.server.protocols.msgpack"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local streams = require "sim.server.protocols.stream"
 
 describe("a client", function()

@@ -1,7 +1,7 @@
 -- #servers
 -- The ready-made roles, with the real servers.
 
-local lab = dofile("tests/supervisor/native/lab.lua")
+local lab = dofile("tests/sim/supervisor/native/lab.lua")
 
 describe("the ready-made role", function()
   if lab.obstacle() then

@@ -1,7 +1,7 @@
 -- #servers
 -- ./sim replay --dump for Redis and PostgreSQL, read with their tools and with tshark.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("the dump of", function()
   local sh = shell.open(teardown)
@@ -37,7 +37,7 @@ describe("the dump of", function()
     elseif run("sh -c 'command -v tshark'").status ~= 0 then
       return pending("skipped: tshark is not installed")
     end
-    replay("tests/supervisor/servers/postgres.lua", "--dump postgres")
+    replay("tests/sim/supervisor/servers/postgres.lua", "--dump postgres")
     assert.matches("INSERT INTO kv VALUES %(1, 42%)[^\n]*\n%s*INSERT 0 1\n", sh:run(
       "tshark -n -r postgres/traffic.pcapng -Y pgsql -T fields -e pgsql.query -e pgsql.tag",
       { cwd = sh.folder }).out)

@@ -3,7 +3,7 @@
 -- since any change of a binary moves the moments that a shrunk command aims at.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("a real server", function()
   local sh = shell.open(teardown)

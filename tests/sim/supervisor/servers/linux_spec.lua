@@ -2,7 +2,7 @@
 -- Servers that need more of Linux: SIGIO, IP_PKTINFO and asynchronous I/O.
 
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("starts, survives kills and repeats:", function()
   local sh = shell.open(teardown)
@@ -10,7 +10,7 @@ describe("starts, survives kills and repeats:", function()
   for name, load in pairs({ nginx = "--rate 20", consul = "--rate 20 --concurrency 2n",
     dqlite = "--rate 3" }) do
     local function test()
-      local ran = sh:run(("%s/sim test %s/tests/supervisor/servers/%s.lua %s --time-limit 10 "
+      local ran = sh:run(("%s/sim test %s/tests/sim/supervisor/servers/%s.lua %s --time-limit 10 "
         .. "--no-report "
         .. "--faults kill:n0@2-3,kill@5-6 --json"):format(sh.root, sh.root, name, load),
         { cwd = sh.folder })

@@ -1,9 +1,9 @@
 -- #servers
 -- The next steps that `new` prints for real servers run, see
--- tests/cli/all_commands/next_steps_spec.lua.
+-- tests/sim/commands/all_commands/next_steps_spec.lua.
 
-local next_steps = dofile("tests/cli/next_steps.lua")
-local shell = dofile("tests/cli/shell.lua")
+local next_steps = dofile("tests/helpers/next_steps.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("the next steps", function()
   for name in shell.output("./sim new"):match("Real servers:(.-\n)\n"):gmatch("%S+") do

@@ -1,13 +1,13 @@
 -- #servers
 -- Two servers for which nothing in the simulator is made: their files follow only the guide.
 
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("the file for", function()
   local sh = shell.open(teardown)
 
   local function test(name, options)
-    return sh:run(("%s/sim test %s/tests/supervisor/servers/%s.lua %s --no-report")
+    return sh:run(("%s/sim test %s/tests/sim/supervisor/servers/%s.lua %s --no-report")
       :format(sh.root, sh.root, name, options), { cwd = sh.folder }).out
   end
 

@@ -1,9 +1,9 @@
 -- #servers
 -- The pages of the manual that run real servers.
 
-local isolation = dofile("tests/cli/isolation.lua")
+local isolation = dofile("tests/helpers/isolation.lua")
 local manual = require "sim.cli.manual"
-local page = dofile("tests/docs/page.lua")
+local page = dofile("tests/project/docs/page.lua")
 
 describe("the page", function()
   if isolation.obstacle() then

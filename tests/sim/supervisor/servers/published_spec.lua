@@ -3,8 +3,8 @@
 -- stories show the causes.
 
 local json = require "hearsay.json"
-local servers = dofile("tests/findings/published/servers.lua")
-local shell = dofile("tests/cli/shell.lua")
+local servers = dofile("tests/sim/findings/published/servers.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 -- Another build of a server elects other leaders, so the command may need another seed.
 local OTHER_SEEDS = 60
@@ -12,7 +12,7 @@ local OTHER_SEEDS = 60
 describe("the shrunk command for", function()
   local sh = shell.open(teardown)
 
-  for _, bug in ipairs(dofile("tests/findings/published/bugs.lua")) do
+  for _, bug in ipairs(dofile("tests/sim/findings/published/bugs.lua")) do
     if bug.shrunk then
       it(bug.name .. " shows it", function()
         local prefix, missing = servers.prefix(bug)

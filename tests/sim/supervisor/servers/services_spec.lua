@@ -10,10 +10,10 @@ local lists = require "sim.base.lists"
 local plans = require "sim.explore.plan"
 local printer = require "sim.options.printer"
 local runner = require "sim.run.runner"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local calibration = require "sim.calibration"
 
-local FOLDER = "tests/supervisor/servers/services"
+local FOLDER = "tests/sim/supervisor/servers/services"
 
 describe("a service on Redis", function()
   local sh = shell.open(teardown)

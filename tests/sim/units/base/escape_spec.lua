@@ -4,7 +4,7 @@ local escape = require "sim.base.escape"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local kinds = require "sim.base.kinds"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local WORDS = { "plain", "", "it's $x.lua", 'say "hi" -x', "a\\b", "`id`", "!!", "~", "=ls", "*",
   "a -b", "'", "\"' -x '\"", "é", "\27[31m", "-\t%s", "two\nlines\n\n", "\xff", "\u{9b}2J", "a\r" }

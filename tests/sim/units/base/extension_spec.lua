@@ -2,7 +2,7 @@
 -- the run what is wrong with one.
 
 local parser = require "sim.options.parser"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local trial = require "sim.run.trial"
 local words = require "sim.diagnosis.words"
 
@@ -68,7 +68,7 @@ describe("a workload of a file", function()
 end)
 
 it("a fault of a file begins and ends as the others do, beside them", function()
-  local path = "tests/lua/sim/base/kill_first.lua"
+  local path = "tests/sim/units/base/kill_first.lua"
   local outcome = run("-w", file(WORKLOAD:format("")), "--nemesis", "loss," .. path,
     "--nemesis-interval", "2", "--time-limit", "10", "--rate", "20")
   local times = {}

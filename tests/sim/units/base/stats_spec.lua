@@ -1,6 +1,6 @@
 -- sim.base.stats.
 
-local history = dofile("tests/lua/sim/checkers/history.lua")
+local history = dofile("tests/sim/units/checkers/history.lua")
 local stats = require "sim.base.stats"
 
 describe("quantiles", function()

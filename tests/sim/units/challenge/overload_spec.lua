@@ -1,9 +1,9 @@
 -- A challenge that falls back to real time on an overloaded machine.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local machine = require "hearsay.machine"
-local overload = require "sim.grade.overload"
-local task = require "sim.grade.task"
+local overload = require "sim.challenge.overload"
+local task = require "sim.challenge.task"
 
 describe("a machine", function()
   local function is_overloaded(...)

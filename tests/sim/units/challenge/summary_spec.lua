@@ -1,6 +1,6 @@
 -- The last screen of challenge.
 
-local summary = require "sim.grade.summary"
+local summary = require "sim.challenge.summary"
 local verdicts = require "sim.show.verdict"
 
 it("a challenge whose seeds were interrupted does not count as passed", function()
@@ -18,7 +18,7 @@ it("the row of a missed limit keeps its figures, where another row is cut", func
   local cause = "too many messages for challenge 3e: messages per operation 55.3 (limit 20)"
   local function row(kind)
     local result = { task = { name = "3e" }, verdict = verdicts.new("INVALID", kind, cause) }
-    return (require("sim.grade.show").row(result, { width = 60 }, true):gsub("%s+", " "))
+    return (require("sim.challenge.show").row(result, { width = 60 }, true):gsub("%s+", " "))
   end
   assert.matches(cause, row("over the limits"), 1, true)
   assert.not_matches("limit 20", row("history"))
@@ -27,6 +27,6 @@ end)
 it("the only row on a terminal says that a challenge with a long warning has passed", function()
   local result = { task = { name = "3e" },
     verdict = verdicts.new("DOUBT", "doubt", "with partitions: " .. ("a value lost; "):rep(30)) }
-  local row = require("sim.grade.show").row(result, { width = 80, is_terminal = true }, false)
+  local row = require("sim.challenge.show").row(result, { width = 80, is_terminal = true }, false)
   assert.matches("3e Passed, with warnings: with partitions: [^\n]*\n$", row)
 end)

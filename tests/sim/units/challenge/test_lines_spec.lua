@@ -3,8 +3,8 @@
 
 local challenges = require "sim.options.challenges"
 local search = require "sim.program.find.search"
-local shell = dofile("tests/cli/shell.lua")
-local test_lines = require "sim.grade.test_lines"
+local shell = dofile("tests/helpers/shell.lua")
+local test_lines = require "sim.challenge.test_lines"
 
 local GO = "package main\nfunc main() {}\n"
 

@@ -1,7 +1,7 @@
 -- sim.checkers: what all of them share; each one has a spec of its own.
 
 local checkers = require "sim.checkers"
-local history = dofile("tests/lua/sim/checkers/history.lua")
+local history = dofile("tests/sim/units/checkers/history.lua")
 local stats = require "sim.checkers.stats"
 local value = require "sim.base.value"
 

@@ -1,7 +1,7 @@
 -- The checker of the workloads g-counter and pn-counter: which final reads are possible.
 
 local counter = require "sim.checkers.counter"
-local history = dofile("tests/lua/sim/checkers/history.lua")
+local history = dofile("tests/sim/units/checkers/history.lua")
 local randoms = require "hearsay.random"
 local value = require "sim.base.value"
 

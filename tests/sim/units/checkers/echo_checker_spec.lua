@@ -1,7 +1,7 @@
 -- The checkers of the workloads echo and unique-ids.
 
 local echo = require "sim.workloads.echo"
-local history = dofile("tests/lua/sim/checkers/history.lua")
+local history = dofile("tests/sim/units/checkers/history.lua")
 local unique_ids = require "sim.workloads.unique_ids"
 local value = require "sim.base.value"
 

@@ -2,9 +2,9 @@
 -- The work of a checker must grow in proportion to a failing history. The work is counted in Lua
 -- instructions, so the results do not depend on the machine.
 
-local history = dofile("tests/lua/sim/checkers/history.lua")
+local history = dofile("tests/sim/units/checkers/history.lua")
 local json = require "hearsay.json"
-local kafka_history = dofile("tests/lua/sim/checkers/kafka_history.lua")
+local kafka_history = dofile("tests/sim/units/checkers/kafka_history.lua")
 
 local SIZE, FACTOR = 60, 10 -- rounds of the short history, and how much longer the long history is
 local ALLOWED = 1.5 * FACTOR -- leaves room for sorting

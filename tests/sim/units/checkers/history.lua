@@ -1,7 +1,7 @@
 -- Writes histories for the specs of the checkers, event by event: events get their place among all
 -- events from the order of the calls, and their times in milliseconds.
 --
---     local history = dofile("tests/lua/sim/checkers/history.lua")
+--     local history = dofile("tests/sim/units/checkers/history.lua")
 --     local h = history.new()
 --     local add = h:invoke(10, "n1", "add", 7)
 --     h:ok(h:invoke(12, "n2", "read"), 15, { 7 })

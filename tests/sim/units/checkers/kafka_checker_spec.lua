@@ -1,7 +1,7 @@
 -- The checker of workload kafka: histories that are wrong in one way each, and near misses.
 
 local kafka = require "sim.checkers.kafka"
-local kafka_history = dofile("tests/lua/sim/checkers/kafka_history.lua")
+local kafka_history = dofile("tests/sim/units/checkers/kafka_history.lua")
 
 -- Histories that many cases begin with.
 local BEGINNINGS = {

@@ -13,7 +13,7 @@
 --
 -- The i-th line begins at 10 * i ms and takes 1 ms, unless it says otherwise.
 
-local history = dofile("tests/lua/sim/checkers/history.lua")
+local history = dofile("tests/sim/units/checkers/history.lua")
 
 local function offsets(words)
   local map = {}

@@ -1,7 +1,7 @@
 -- The lag of polls in workload kafka: how long messages existed before a poll showed them.
 
 local kafka = require "sim.checkers.kafka"
-local kafka_history = dofile("tests/lua/sim/checkers/kafka_history.lua")
+local kafka_history = dofile("tests/sim/units/checkers/kafka_history.lua")
 
 local function check(text)
   return kafka.check(kafka_history.parse((text:gsub(";", "\n"))))

@@ -1,6 +1,6 @@
 -- sim.checkers.linearizable: histories of registers that are linearizable, and near misses.
 
-local history = dofile("tests/lua/sim/checkers/history.lua")
+local history = dofile("tests/sim/units/checkers/history.lua")
 local linearizable = require "sim.checkers.linearizable"
 local value = require "sim.base.value"
 

@@ -1,7 +1,7 @@
 -- Histories of one register for the specs of the linearizability checker, from a register that is
 -- linearizable; and a checker that tries every order.
 --
---     local model = dofile("tests/lua/sim/checkers/register_model.lua")
+--     local model = dofile("tests/sim/units/checkers/register_model.lua")
 --     local ops = model.history(random, { operations = 6, workers = 3, values = 5, unknown = 0.1 })
 --     assert(model.has_order(ops))
 

@@ -1,7 +1,7 @@
 -- #slow
 -- sim.checkers.register_search, beside a plain search over all orders.
 
-local model = dofile("tests/lua/sim/checkers/register_model.lua")
+local model = dofile("tests/sim/units/checkers/register_model.lua")
 local randoms = require "hearsay.random"
 local search = require "sim.checkers.register_search"
 

@@ -1,6 +1,6 @@
 -- sim.checkers.set_full: what became of each element of a set, and how long that took.
 
-local history = dofile("tests/lua/sim/checkers/history.lua")
+local history = dofile("tests/sim/units/checkers/history.lua")
 local randoms = require "hearsay.random"
 local set_full = require "sim.checkers.set_full"
 local value = require "sim.base.value"

@@ -1,6 +1,6 @@
 -- Reads that share a list get the same verdict from set-full as reads with lists of their own.
 
-local history = dofile("tests/lua/sim/checkers/history.lua")
+local history = dofile("tests/sim/units/checkers/history.lua")
 local json = require "hearsay.json"
 local randoms = require "hearsay.random"
 local read_texts = require "sim.store.read_texts"

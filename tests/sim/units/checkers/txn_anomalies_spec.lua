@@ -1,6 +1,6 @@
 -- For each anomaly: a history with only that anomaly, and near misses.
 
-local txns = dofile("tests/lua/sim/checkers/txn_history.lua")
+local txns = dofile("tests/sim/units/checkers/txn_history.lua")
 
 -- The anomaly, what forbids it, what does not, a history with it, and near misses.
 local registers = {

@@ -1,7 +1,7 @@
 -- What the transaction checkers return: verdict, names, cases in words.
 
 local txn = require "sim.checkers.txn"
-local txns = dofile("tests/lua/sim/checkers/txn_history.lua")
+local txns = dofile("tests/sim/units/checkers/txn_history.lua")
 local words = require "sim.diagnosis.words"
 
 local function list(array)

@@ -3,10 +3,10 @@
 
 local json = require "hearsay.json"
 local models = require "sim.checkers.txn.models"
-local number = dofile("tests/lua/sim/checkers/history.lua").number
+local number = dofile("tests/sim/units/checkers/history.lua").number
 local randoms = require "hearsay.random"
 local sorted = require "hearsay.sorted"
-local txns = dofile("tests/lua/sim/checkers/txn_history.lua")
+local txns = dofile("tests/sim/units/checkers/txn_history.lua")
 
 local SEEDS = 300
 

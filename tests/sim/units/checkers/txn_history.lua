@@ -1,6 +1,6 @@
 -- Writes histories of transactions for the specs of their checkers, a line each:
 --
---     local txns = dofile("tests/lua/sim/checkers/txn_history.lua")
+--     local txns = dofile("tests/sim/units/checkers/txn_history.lua")
 --     local history = txns.history("registers", [[
 --       wx1 wy2            all at the same time, unless the line says when
 --       rx_ ry2 | 5-8      from 5 to 8 ms
@@ -11,7 +11,7 @@
 -- wx1: write 1 to x. ax1: append 1 to x. rx12: read 12 from the register x, or [1, 2] from the list
 -- x. rx_: read nothing. rx?: a read whose result nobody knows.
 
-local history = dofile("tests/lua/sim/checkers/history.lua")
+local history = dofile("tests/sim/units/checkers/history.lua")
 local json = require "hearsay.json"
 local txn = require "sim.checkers.txn"
 

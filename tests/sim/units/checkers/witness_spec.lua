@@ -1,10 +1,10 @@
 -- #slow
 -- The evidence of a checker is a witness: those operations alone fail the same checker.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local linearizable = require "sim.checkers.linearizable"
 local lists = require "sim.base.lists"
-local model = dofile("tests/lua/sim/checkers/register_model.lua")
+local model = dofile("tests/sim/units/checkers/register_model.lua")
 local randoms = require "hearsay.random"
 local sorted = require "hearsay.sorted"
 local txn = require "sim.checkers.txn"

@@ -1,7 +1,7 @@
 -- #slow
 -- node.claim, node.always and node.sometimes, and what a run makes of them.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 
 local SHORT = "-w echo --node-count 2 --time-limit 2 "
 
@@ -113,7 +113,7 @@ describe("a fact", function()
       node.claim("a", 1) node.claim("a", 2) node.always(false, "b") node.sometimes(true, "c")
       node.worth_trying({ d = { 1 } })
       assert(not node.is_checked)]], function(path)
-      local shell = dofile("tests/cli/shell.lua")
+      local shell = dofile("tests/helpers/shell.lua")
       assert.equal("0", shell.output("env -u HEARSAY_FACTS ./node " .. path
         .. " 2>&1 </dev/null; echo $?"))
     end)
@@ -130,7 +130,7 @@ describe("a fact", function()
 end)
 
 describe("with real clients, a printed measure", function()
-  local shell = dofile("tests/cli/shell.lua")
+  local shell = dofile("tests/helpers/shell.lua")
   local sh = shell.open(teardown)
   local RECORD = "\30hearsay: measure depth"
 

@@ -1,8 +1,8 @@
 -- #slow
 -- A limit of the simulator or of the machine is never the fault of the program.
 
-local lab = dofile("tests/supervisor/native/lab.lua")
-local shell = dofile("tests/cli/shell.lua")
+local lab = dofile("tests/sim/supervisor/native/lab.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local starvation = require "sim.diagnosis.starvation"
 
 describe("a program that the supervisor refuses a call", function()

@@ -1,7 +1,7 @@
 -- #full
 -- Under the supervisor each node has its own files. A program that shares one is told so.
 
-local lab = dofile("tests/supervisor/native/lab.lua")
+local lab = dofile("tests/sim/supervisor/native/lab.lua")
 
 describe("nodes that use the same path in virtual time", function()
   if lab.obstacle() then

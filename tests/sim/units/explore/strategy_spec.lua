@@ -1,7 +1,7 @@
 -- #slow
 -- What ./sim explore learns about a script, and what it draws for a seed.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local schedule = require "sim.explore.schedule"
 local draw = require "sim.explore.draw"
 local lists = require "sim.base.lists"

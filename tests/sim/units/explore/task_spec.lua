@@ -1,7 +1,7 @@
 -- #slow
 -- How ./sim explore judges the run of a seed.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local cells = require "sim.verdict.cells"
 local options = require "sim.options"
 local plans = require "sim.explore.plan"

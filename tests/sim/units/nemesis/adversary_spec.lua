@@ -1,7 +1,7 @@
 -- #slow
 -- Faults of single messages, and the adversary that decides on them.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local journal = require "sim.diagnosis.journal"
 local lists = require "sim.base.lists"
 local options = require "sim.options"

@@ -1,7 +1,7 @@
 -- #slow
 -- Faults of links, faults that messages set off, and runs that are written out as scenarios.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local lists = require "sim.base.lists"
 local parser = require "sim.options.parser"
 local printer = require "sim.options.printer"

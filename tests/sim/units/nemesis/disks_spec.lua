@@ -1,5 +1,5 @@
 -- #slow
--- Faults of disks in whole runs. tests/supervisor/native/disks_spec.lua has their rules.
+-- Faults of disks in whole runs. tests/sim/supervisor/native/disks_spec.lua has their rules.
 
 local files = require "sim.nemesis.files"
 local json = require "hearsay.json"

@@ -1,7 +1,7 @@
 -- #slow
 -- A run does what its options ask for, or says that it did not.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local faults = require "sim.nemesis.faults"
 local kinds = require "sim.base.kinds"
 local trial = require "sim.run.trial"

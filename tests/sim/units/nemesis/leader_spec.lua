@@ -55,7 +55,7 @@ describe("a fault at the leader", function()
   end)
 
   it("names its node after shrinking, also if the failure needs the added requests", function()
-    local sh = dofile("tests/cli/shell.lua").open(finally)
+    local sh = dofile("tests/helpers/shell.lua").open(finally)
     local script = sh:write("late.lua", [[local node = require "hearsay"
       local last, woke
       local function look()

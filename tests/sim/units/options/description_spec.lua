@@ -6,7 +6,7 @@ local kinds = require "sim.base.kinds"
 local option_table = require "sim.options.table"
 local parser = require "sim.options.parser"
 local printer = require "sim.options.printer"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local function parse(line)
   return assert(parser.parse_run(kinds.command_words("x.lua " .. line)))

@@ -1,9 +1,9 @@
 -- The page of a run: the data in it, and that nothing in a run can become HTML.
 
 local data = require "sim.report.data"
-local history = dofile("tests/lua/sim/checkers/history.lua")
+local history = dofile("tests/sim/units/checkers/history.lua")
 local json = require "hearsay.json"
-local kafka = dofile("tests/lua/sim/checkers/kafka_history.lua")
+local kafka = dofile("tests/sim/units/checkers/kafka_history.lua")
 local kinds = require "sim.base.kinds"
 local parser = require "sim.options.parser"
 local report = require "sim.report"

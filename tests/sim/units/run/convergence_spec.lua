@@ -1,7 +1,7 @@
 -- #slow
 -- --converge: every node is asked for all it has, after the run and beside its figures.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local convergence = require "sim.checkers.convergence"
 local json = require "hearsay.json"
 local randoms = require "hearsay.random"

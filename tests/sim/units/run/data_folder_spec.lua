@@ -1,4 +1,4 @@
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("a script in real time", function()
   local sh = shell.open(teardown)

@@ -1,7 +1,7 @@
 -- #slow
 -- What happens after the load: --recovery, and the second chance of a short load.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 
 describe("--recovery", function()
   local ORIGINS = [[

@@ -1,6 +1,6 @@
 -- sim.run.results: results.json, in the structure of Maelstrom's.
 
-local history = dofile("tests/lua/sim/checkers/history.lua")
+local history = dofile("tests/sim/units/checkers/history.lua")
 local json = require "hearsay.json"
 local keys = require "sim.store.keys"
 local parser = require "sim.options.parser"

@@ -1,7 +1,7 @@
 -- #slow
 -- A run: clients, the load, the outcome of operations, and the final reads.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local clients = require "sim.run.client"
 local clusters = require "sim.run.cluster"
 local json = require "hearsay.json"

@@ -3,7 +3,7 @@
 local failure = require "sim.base.failure"
 local files = require "sim.server.file"
 local source = require "sim.server.source"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 describe("a server file", function()
   local sh = shell.open(teardown)

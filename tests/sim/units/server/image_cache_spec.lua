@@ -1,5 +1,5 @@
 local image_cache = require "sim.server.image_cache"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local system = require "sim.base.system"
 
 describe("the cache of prepared disks", function()

@@ -1,10 +1,10 @@
 -- sim.show.screen, for histories and styles that no small run has. Whole screens are in
--- tests/screens.
+-- tests/sim/screens.
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local verdicts = require "sim.show.verdict"
-local history = dofile("tests/lua/sim/checkers/history.lua")
+local history = dofile("tests/sim/units/checkers/history.lua")
 local parser = require "sim.options.parser"
 local printer = require "sim.options.printer"
 local results = require "sim.run.results"

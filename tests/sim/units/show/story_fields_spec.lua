@@ -1,6 +1,6 @@
 local fields = require "sim.show.story.fields"
 local json = require "hearsay.json"
-local shortened = dofile("tests/lua/sim/show/shortened.lua")
+local shortened = dofile("tests/sim/units/show/shortened.lua")
 
 describe("a message beside its twin", function()
   local function words(own, other)

@@ -1,4 +1,4 @@
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local logs = require "sim.show.story.logs"
 
 describe("a line of node.log in a story", function()

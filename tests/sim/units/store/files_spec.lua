@@ -3,7 +3,7 @@
 
 local files = require "sim.store.files"
 local json = require "hearsay.json"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local sorted = require "hearsay.sorted"
 
 local RUNS = {
@@ -49,7 +49,7 @@ describe("the files of a run", function()
         for _, field in ipairs(file.fields) do
           expected[field[1]] = true
         end
-        expected.probe = nil -- only servers have it, see tests/supervisor/servers/services_spec.lua
+        expected.probe = nil -- only servers have it, see tests/sim/supervisor/servers/services_spec.lua
         assert.same(sorted.keys(expected), sorted.keys(fields[file.name]))
       end
     end

@@ -7,7 +7,7 @@ local decide = require "sim.verdict.decide"
 local finding = require "sim.verdict.finding"
 local lists = require "sim.base.lists"
 local policy = require "sim.verdict.policy"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 -- A code alone stands for a finding at n0, at the time 5.
 local function decided(given, ...)
@@ -132,7 +132,7 @@ it("a verdict and its decision are frozen, also when they come from another thre
   end
 end)
 
-describe("scripts/verdict-names", function()
+describe("scripts/lint/verdict-names", function()
   local sh = shell.open(teardown)
   sh:run("cp -R lua " .. shell.quote(sh.folder))
 
@@ -144,12 +144,12 @@ describe("scripts/verdict-names", function()
     { "verdict/detect/limits.lua", "location =", "locaton =" },
     { "show/screen.lua", "run.findings", "run.problems" },
     { "explore/search_screen.lua", "page:paragraph%(", "format.wrap(" },
-    { "grade/show.lua", "item.role", "item.rows[1].severity" },
+    { "challenge/show.lua", "item.role", "item.rows[1].severity" },
   }) do
     it(("refuses %s in %s"):format(case[3], case[1]), function()
       local path = "lua/sim/" .. case[1]
       sh:write(path, (shell.read(path):gsub(case[2], case[3], 1)))
-      local ran = sh:run("scripts/verdict-names " .. shell.quote(sh.folder))
+      local ran = sh:run("scripts/lint/verdict-names " .. shell.quote(sh.folder))
       sh:write(path, shell.read(path))
       assert.equal(1, ran.status)
       assert.matches(path, ran.out, 1, true)

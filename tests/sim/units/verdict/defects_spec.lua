@@ -1,8 +1,8 @@
 -- #slow
 -- sim.verdict.detect.defects: what a run proves although Maelstrom accepts it, and near misses.
--- tests/findings/verdicts has many more wrong programs.
+-- tests/sim/findings/verdicts has many more wrong programs.
 
-local bench = dofile("tests/sim/bench.lua")
+local bench = dofile("tests/helpers/bench.lua")
 local verdicts = require "sim.show.verdict"
 local lists = require "sim.base.lists"
 

@@ -2,7 +2,7 @@
 
 local finding = require "sim.verdict.finding"
 local headline = require "sim.show.account.headline"
-local shell = dofile("tests/cli/shell.lua")
+local shell = dofile("tests/helpers/shell.lua")
 local trial = require "sim.run.trial"
 
 local NODE = [[local node = require "hearsay"

@@ -1,8 +1,8 @@
 -- The sentences for workload kafka.
 
-local history = dofile("tests/lua/sim/checkers/history.lua")
+local history = dofile("tests/sim/units/checkers/history.lua")
 local kafka = require "sim.checkers.kafka"
-local kafka_history = dofile("tests/lua/sim/checkers/kafka_history.lua")
+local kafka_history = dofile("tests/sim/units/checkers/kafka_history.lua")
 local kafka_events = require "sim.workloads.kafka_events"
 local lists = require "sim.base.lists"
 local words = require("sim.diagnosis.words").kafka

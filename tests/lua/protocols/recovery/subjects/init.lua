@@ -18,6 +18,6 @@ local lists = require "hearsay.internal.lists"
 
 local subjects = {}
 for _, file in ipairs({ "sets", "counters", "registers", "maps", "logs", "raft", "lock" }) do
-  lists.append(subjects, dofile("tests/protocols/recovery/subjects/" .. file .. ".lua"))
+  lists.append(subjects, dofile("tests/lua/protocols/recovery/subjects/" .. file .. ".lua"))
 end
 return subjects

@@ -1,1 +1,1 @@
-../../../../challenges/examples/caspaxos.lua
+../../../../../challenges/examples/caspaxos.lua
