@@ -1,4 +1,5 @@
-# Builds ./node and ./sim, and has the everyday targets. scripts/tasks.mk has the others.
+# The everyday targets, and the build of the host and of the C tests. scripts/simulator.mk builds
+# the simulator and the programs that contain it, and scripts/tasks.mk has the other targets.
 #
 #   make help                    the everyday targets; ALL=1 adds the others
 #   make CC=clang SAN=address    another compiler, a sanitizer (address, undefined, thread,
@@ -12,6 +13,75 @@ POSIX =
 LUA_FROM =
 PREFIX = /usr/local
 CFLAGS = -O2 -g
+
+# The host needs only its own layers. In a tree without core/sim, it is all that is built.
+HAS_SIM := $(wildcard core/sim)
+
+# --- The everyday targets -------------------------------------------------------------------------
+
+.DELETE_ON_ERROR:
+.PHONY: all FORCE help deps demo test test-host test-programs executables lint format check install uninstall clean
+
+all: node ## build ./node and ./sim, and with libnats ./live
+
+help: ## this list (ALL=1: with the other targets)
+	@scripts/help $(if $(ALL),--all)
+
+deps: ## install what building, tests and lint need
+	@scripts/deps build test lint
+	@echo "deps: everything is there"
+	@scripts/lint/install || echo "deps: except for some checkers of new files, which lint skips"
+	@scripts/deps wasm || echo "deps: except for programs in WebAssembly, whose tests are skipped"
+	@scripts/deps live || echo "deps: except for ./live, which needs the library of NATS"
+
+demo: ## pass the hardest broadcast challenge; survive partitions
+	@scripts/deps build
+	@$(MAKE) -s node sim
+	@scripts/demo
+
+test: ## run the C tests and the quick specs (ONLY=text: by name)
+	@scripts/deps build test
+	@$(MAKE) -s all test-programs
+	@scripts/isolated scripts/test $(BUILD) $(TESTS) $(if $(ONLY),$(SPECS),$(shell scripts/specs quick))
+
+test-host: ## build and test the host without the simulator
+	@scripts/deps build test
+ifeq ($(HAS_SIM),)
+	@$(MAKE) -s all $(HOST_TESTS)
+	@scripts/isolated scripts/test $(BUILD) $(HOST_TESTS) $(shell grep '^tests/' tests/host.txt)
+else
+	+@scripts/test-host
+endif
+
+lint: ## check style, layers, types and common faults (QUICK=1)
+	@scripts/deps build test lint
+	@$(MAKE) -s all $(BUILD)/cmocka.cflags
+	@scripts/lint/run $(BUILD)
+
+format: ## bring the C code into style
+	clang-format -i $(wildcard core/*/*.[ch] core/*/*/*.[ch] core/*/*/*/*.[ch] tests/c/*.[ch] tests/c/*/*.[ch])
+
+check: lint test ## lint and test
+
+install: all executables ## install the program hearsay (PREFIX=/usr/local, DESTDIR)
+	@scripts/install add "$(DESTDIR)$(PREFIX)" $(EXECUTABLES)
+
+uninstall: ## remove what install put there
+	@scripts/install remove "$(DESTDIR)$(PREFIX)"
+
+clean: ## remove everything the build made
+	rm -rf build node sim live hearsay "node challenges"
+
+# Builds on all processors, unless told otherwise. These targets call make again for what
+# they need once the packages are there; two of them at once would build the same files.
+ifeq ($(MAKELEVEL)$(filter -j%,$(MAKEFLAGS)),0)
+  MAKEFLAGS += -j$(shell getconf _NPROCESSORS_ONLN || echo 2)
+endif
+ifneq ($(filter demo test test-host test-slow test-c test-lua test-page test-core test-posix test-threads test-checked check lint,$(MAKECMDGOALS)),)
+.NOTPARALLEL:
+endif
+
+# --- The compiler ---------------------------------------------------------------------------------
 
 WARNINGS = -Wall -Wextra -Wpedantic -Wshadow -Wstrict-prototypes -Wmissing-prototypes \
   -Wwrite-strings -Wundef -Wconversion -Wformat=2 -Wvla -Wnull-dereference
@@ -45,30 +115,58 @@ else
   PROGRESS = $(if $(filter $<,$(firstword $(sort $(wildcard $(<D)/*.c)))),echo "  compile $(<D)")
 endif
 
-# The host needs only its own layers. In a tree without core/sim, it is all that is built.
+# --- The host -------------------------------------------------------------------------------------
+
 HOST_LAYERS = base wire store script node bind
-HAS_SIM := $(wildcard core/sim)
 HOST_LIBRARY = $(BUILD)/libhost.a
 LIBRARY = $(if $(HAS_SIM),$(BUILD)/libsim.a) $(HOST_LIBRARY)
-SOURCES := $(sort $(wildcard core/*/*.c core/*/*/*.c))
+SOURCES := $(sort $(wildcard core/*/*.c core/*/*/*.c core/*/*/*/*.c))
 HOST_OBJECTS = $(patsubst %.c,$(BUILD)/%.o,$(filter $(foreach layer,$(HOST_LAYERS),core/$(layer)/%),$(SOURCES)))
-SIM_OBJECTS = $(patsubst %.c,$(BUILD)/%.o,$(filter core/sim/disk/% core/sim/turn/% core/sim/%,$(SOURCES)))
-LIVE_OBJECTS = $(patsubst %.c,$(BUILD)/%.o,$(filter core/live/%,$(SOURCES)))
-LIVE := $(if $(HAS_SIM),$(shell scripts/libs has nats && echo live))
-# The supervisor runs native programs in virtual time. It exists for Linux on these processors, each
-# of which has a file in core/sim/supervisor/tracee.
-PROCESSORS = x86_64 aarch64
-PROCESSOR := $(filter $(PROCESSORS),$(if $(findstring linux,$(MACHINE)),$(firstword $(subst -, ,$(MACHINE)))))
-SUPERVISOR = $(if $(and $(HAS_SIM),$(PROCESSOR)),build/native/supervisor)
-SOURCES := $(filter-out $(patsubst %,core/sim/supervisor/tracee/%.c,$(filter-out $(PROCESSOR),$(PROCESSORS))),$(SOURCES))
-# All builds with one compiler share its objects. They have no sanitizers, since those read the
-# processor's clock, which the supervisor traps.
-NATIVE = build/$(subst /,-,$(subst $(space),-,$(CC)))/native
-NATIVE_COMPILE = $(CC) -std=c11 -D_GNU_SOURCE -Icore $(WARNINGS) $(WERROR) $(CFLAGS) $(CPPFLAGS) -MMD -MP
-SUPERVISOR_OBJECTS = $(patsubst %.c,$(NATIVE)/%.o,$(filter core/sim/disk/% core/sim/supervisor/%,$(SOURCES)) \
-  $(addprefix core/base/,bytes.c hash.c map.c rng.c system.c) \
-  $(addprefix core/wire/,json_read.c json_write.c number.c utf8.c))
-EXECUTABLES = $(BUILD)/hearsay $(LIVE:%=$(BUILD)/hearsay-%)
+
+# The programs are what was built last: one file with the one in the build folder.
+node sim live hearsay: %: $(BUILD)/% FORCE
+	@[ $@ -ef $< ] || ln -f $< $@ 2>/dev/null || cp $< $@
+
+# Maelstrom takes --bin "./node challenges/x.lua" as one path, so ./node comes with this link.
+.PHONY: challenges-link
+node: | challenges-link
+challenges-link:
+	@[ -L "node challenges" ] || ln -s challenges "node challenges"
+
+$(BUILD)/node: $(addprefix $(BUILD)/core/main/,node_main.o $(if $(HAS_SIM),node,host).o)
+$(BUILD)/node $(BUILD)/sim $(BUILD)/hearsay: $(LIBRARY) $(BUILD)/lua.libs
+	@echo "  link    $@"
+	@$(LINK) $(NO_DEBUG_INFO) -o $@ $(filter %.o,$^) $(LIBRARY) @$(BUILD)/lua.libs $(SYSTEM_LIBS)
+
+$(HOST_LIBRARY): $(HOST_OBJECTS)
+$(LIBRARY): $(BUILD)/objects
+	@rm -f $@
+	@$(AR) rcs $@ $(filter %.o,$^)
+
+$(BUILD)/core/%.o: core/%.c $(BUILD)/options $(BUILD)/lua.cflags
+	@mkdir -p $(@D)
+	@$(PROGRESS)
+	@$(COMPILE) @$(BUILD)/lua.cflags $(NATS_CFLAGS) -c -o $@ $<
+
+# Where the libraries are. One run of the script writes both files.
+$(BUILD)/lua.cflags $(BUILD)/cmocka.cflags $(BUILD)/nats.cflags: $(BUILD)/%.cflags: scripts/libs scripts/env
+	@scripts/libs write $* $(BUILD)
+
+$(BUILD)/lua.cflags: scripts/pinned-lua vendor/sources.txt
+
+$(BUILD)/lua.libs $(BUILD)/cmocka.libs $(BUILD)/nats.libs: %.libs: %.cflags ;
+
+# Files that change when what they say changes: the options, the list of objects.
+WRITE_IF_CHANGED = mkdir -p $(@D) && { echo '$(SAYS)' | cmp -s - $@ || echo '$(SAYS)' >$@; }
+$(BUILD)/options: SAYS = $(COMPILE) $(LINK)
+$(BUILD)/objects: SAYS = $(HOST_OBJECTS) $(SIM_OBJECTS)
+$(BUILD)/options $(BUILD)/objects: FORCE
+	@$(WRITE_IF_CHANGED)
+
+include scripts/simulator.mk
+
+# --- The C tests ----------------------------------------------------------------------------------
+
 tests_in = $(patsubst %.c,$(BUILD)/%,$(wildcard $1/test_*.c))
 helpers_in = $(patsubst %.c,$(BUILD)/%.o,$(filter-out $1/test_%,$(wildcard $1/*.c)))
 HOST_TESTS := $(call tests_in,tests/c)
@@ -85,108 +183,7 @@ NO_WRAP = $(findstring darwin,$(MACHINE))$(findstring macos,$(MACHINE))
 TEST_CFLAGS = $(if $(NO_WRAP),-DHEARSAY_NO_WRAP)
 TEST_LINK = $(if $(NO_WRAP),,$(addprefix -Wl$(comma)--wrap=,$(FAILING_ALLOC) $(FAILING_CALLS)))
 
-# Builds on all processors, unless told otherwise. These targets call make again for what
-# they need once the packages are there; two of them at once would build the same files.
-ifeq ($(MAKELEVEL)$(filter -j%,$(MAKEFLAGS)),0)
-  MAKEFLAGS += -j$(shell getconf _NPROCESSORS_ONLN || echo 2)
-endif
-ifneq ($(filter demo test test-host test-slow test-c test-lua test-page test-core test-posix test-threads test-checked check lint,$(MAKECMDGOALS)),)
-.NOTPARALLEL:
-endif
-
-.DELETE_ON_ERROR:
-.PHONY: all FORCE help deps demo test test-host test-programs executables lint format check install uninstall clean
-
-all: node $(if $(HAS_SIM),sim) $(LIVE) $(SUPERVISOR) ## build ./node and ./sim, and with libnats ./live
-
-help: ## this list (ALL=1: with the other targets)
-	@scripts/help $(if $(ALL),--all)
-
-# The programs are what was built last: one file with the one in the build folder.
-node sim live hearsay: %: $(BUILD)/% FORCE
-	@[ $@ -ef $< ] || ln -f $< $@ 2>/dev/null || cp $< $@
-
-# Maelstrom takes --bin "./node challenges/x.lua" as one path, so ./node comes with this link.
-.PHONY: challenges-link
-node: | challenges-link
-challenges-link:
-	@[ -L "node challenges" ] || ln -s challenges "node challenges"
-
-hearsay: ## build ./hearsay: the node, the simulator and their files in one executable
-
-$(BUILD)/sim $(BUILD)/live $(BUILD)/hearsay $(BUILD)/hearsay-live: $(BUILD)/core/main/program.o
-$(BUILD)/node $(BUILD)/hearsay: $(BUILD)/core/main/node_main.o
-$(BUILD)/hearsay $(BUILD)/hearsay-live: $(BUILD)/embedded.o
-$(BUILD)/live: $(BUILD)/core/main/not_embedded.o
-$(EXECUTABLES): NO_DEBUG_INFO = $(if $(SAN),,-Wl$(comma)-S)
-
-# The files inside the executable: see core/base/bundle.h, and lua/sim/base/assets.lua to read them.
-BUNDLED = $(shell find lua challenges -type f ! -name '.*' ! -name Cargo.lock \
-  ! -path 'lua/playground/*' ! -path '*/node_modules/*' | LC_ALL=C sort) $(OTHER_PAGES)
-OTHER_PAGES = README.md .github/CONTRIBUTING.md lua/playground/README.md vendor/README.md \
-  $(sort $(wildcard core/README.md core/*/README.md tests/README.md tests/*/README.md tests/*/*/README.md))
-
-# A build for another system names one that runs here. Its Lua may differ, so it makes no bytecode.
-EMBED = $(BUILD)/embed
-
-$(BUILD)/embedded.c: $(BUNDLED) $(BUILD)/bundled $(EMBED)
-	@$(EMBED) $(if $(filter $(BUILD)/embed,$(EMBED)),--compile) $(BUNDLED) >$@
-
-$(BUILD)/embed: $(BUILD)/core/main/embed.o $(HOST_LIBRARY) $(BUILD)/lua.libs
-	@$(LINK) -o $@ $< $(HOST_LIBRARY) @$(BUILD)/lua.libs $(SYSTEM_LIBS)
-
-$(BUILD)/embedded.o: $(BUILD)/embedded.c core/main/embedded.h core/base/bundle.h
-	@$(PROGRESS)
-	@$(CC) -Icore -c -o $@ $<
-
-$(BUILD)/node: $(BUILD)/core/main/$(if $(HAS_SIM),node,host).o
-$(BUILD)/sim $(BUILD)/hearsay: $(BUILD)/%: $(BUILD)/core/main/%.o
-$(BUILD)/node $(BUILD)/sim $(BUILD)/hearsay: $(LIBRARY) $(BUILD)/lua.libs
-	@echo "  link    $@"
-	@$(LINK) $(NO_DEBUG_INFO) -o $@ $(filter %.o,$^) $(LIBRARY) @$(BUILD)/lua.libs $(SYSTEM_LIBS)
-
-$(BUILD)/live $(BUILD)/hearsay-live: $(BUILD)/core/main/live.o $(LIVE_OBJECTS) $(LIBRARY) $(BUILD)/lua.libs
-	@echo "  link    $@"
-	@$(LINK) $(NO_DEBUG_INFO) -o $@ $(filter %.o,$^) $(LIBRARY) @$(BUILD)/lua.libs @$(BUILD)/nats.libs $(SYSTEM_LIBS)
-
-build/native/supervisor: $(BUILD)/supervisor FORCE
-	@mkdir -p $(@D)
-	@[ $@ -ef $< ] || ln -f $< $@ 2>/dev/null || cp $< $@
-
-$(BUILD)/supervisor: $(SUPERVISOR_OBJECTS)
-	@mkdir -p $(@D)
-	@echo "  link    $@"
-	@$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^
-
-# The one executable has the supervisor linked in, unless it has a sanitizer.
-ifneq ($(if $(SAN),,$(SUPERVISOR)),)
-$(BUILD)/hearsay $(BUILD)/hearsay-static: $(NATIVE)/supervisor_main.o \
-  $(filter-out %/main.o $(NATIVE)/core/base/% $(NATIVE)/core/sim/disk/% $(NATIVE)/core/wire/%,$(SUPERVISOR_OBJECTS))
-endif
-
-$(NATIVE)/supervisor_main.o: core/sim/supervisor/main/main.c $(NATIVE)/core/sim/supervisor/main/main.o
-	@$(CC) -std=c11 -D_GNU_SOURCE -Icore $(CFLAGS) $(CPPFLAGS) -Dmain=supervisor_main -c -o $@ $<
-
-$(NATIVE)/%.o: %.c $(NATIVE)/options
-	@mkdir -p $(@D)
-	@$(PROGRESS)
-	@$(NATIVE_COMPILE) -c -o $@ $<
-
-$(BUILD)/core/live/%.o: core/live/%.c $(BUILD)/options $(BUILD)/lua.cflags $(BUILD)/nats.cflags
-	@mkdir -p $(@D)
-	@$(PROGRESS)
-	@$(COMPILE) @$(BUILD)/lua.cflags @$(BUILD)/nats.cflags -c -o $@ $<
-
-$(HOST_LIBRARY): $(HOST_OBJECTS)
-$(BUILD)/libsim.a: $(SIM_OBJECTS)
-$(LIBRARY): $(BUILD)/objects
-	@rm -f $@
-	@$(AR) rcs $@ $(filter %.o,$^)
-
-$(BUILD)/core/%.o: core/%.c $(BUILD)/options $(BUILD)/lua.cflags
-	@mkdir -p $(@D)
-	@$(PROGRESS)
-	@$(COMPILE) @$(BUILD)/lua.cflags -c -o $@ $<
+test-programs: $(TESTS) executables
 
 # A failure names its callers with addr2line, which needs debug information whatever CFLAGS says.
 $(BUILD)/tests/%.o: tests/%.c $(BUILD)/options $(BUILD)/lua.cflags $(BUILD)/cmocka.cflags
@@ -206,72 +203,6 @@ $(TESTS): %: %.o $(call helpers_in,tests/c) $(HOST_LIBRARY) $(BUILD)/lua.libs $(
 $(FUZZERS): %: %.o $(BUILD)/tests/c/fake_platform.o $(LIBRARY) $(BUILD)/lua.libs
 	@$(LINK) -fsanitize=fuzzer -o $@ $< $(BUILD)/tests/c/fake_platform.o $(LIBRARY) \
 	  @$(BUILD)/lua.libs $(SYSTEM_LIBS)
-
-# Where the libraries are. One run of the script writes both files.
-$(BUILD)/lua.cflags $(BUILD)/cmocka.cflags $(BUILD)/nats.cflags: $(BUILD)/%.cflags: scripts/libs scripts/env
-	@scripts/libs write $* $(BUILD)
-
-$(BUILD)/lua.cflags: scripts/pinned-lua vendor/sources.txt
-
-$(BUILD)/lua.libs $(BUILD)/cmocka.libs $(BUILD)/nats.libs: %.libs: %.cflags ;
-
-# Files that change when what they say changes: the options, the list of objects.
-$(BUILD)/options: SAYS = $(COMPILE) $(LINK)
-$(NATIVE)/options: SAYS = $(NATIVE_COMPILE) $(LDFLAGS)
-$(BUILD)/objects: SAYS = $(HOST_OBJECTS) $(SIM_OBJECTS)
-$(BUILD)/bundled: SAYS = $(BUNDLED)
-$(BUILD)/options $(NATIVE)/options $(BUILD)/objects $(BUILD)/bundled: FORCE
-	@mkdir -p $(@D)
-	@echo '$(SAYS)' | cmp -s - $@ || echo '$(SAYS)' >$@
-
-deps: ## install what building, tests and lint need
-	@scripts/deps build test lint
-	@echo "deps: everything is there"
-	@scripts/lint/install || echo "deps: except for some checkers of new files, which lint skips"
-	@scripts/deps wasm || echo "deps: except for programs in WebAssembly, whose tests are skipped"
-	@scripts/deps live || echo "deps: except for ./live, which needs the library of NATS"
-
-demo: ## pass the hardest broadcast challenge; survive partitions
-	@scripts/deps build
-	@$(MAKE) -s node sim
-	@scripts/demo
-
-test: ## run the C tests and the quick specs (ONLY=text: by name)
-	@scripts/deps build test
-	@$(MAKE) -s all test-programs
-	@scripts/isolated scripts/test $(BUILD) $(TESTS) $(if $(ONLY),$(SPECS),$(shell scripts/specs quick))
-
-test-host: ## build and test the host without the simulator
-	@scripts/deps build test
-ifeq ($(HAS_SIM),)
-	@$(MAKE) -s all $(HOST_TESTS)
-	@scripts/isolated scripts/test $(BUILD) $(HOST_TESTS) $(shell grep '^tests/' tests/host.txt)
-else
-	+@scripts/test-host
-endif
-
-test-programs: $(TESTS) executables
-
-executables: $(EXECUTABLES)
-
-lint: ## check style, layers, types and common faults (QUICK=1)
-	@scripts/deps build test lint
-	@$(MAKE) -s all $(BUILD)/cmocka.cflags
-	@scripts/lint/run $(BUILD)
-
-format: ## bring the C code into style
-	clang-format -i $(wildcard core/*/*.[ch] core/*/*/*.[ch] tests/c/*.[ch] tests/c/*/*.[ch])
-
-check: lint test ## lint and test
-
-install: all $(EXECUTABLES) ## install the program hearsay (PREFIX=/usr/local, DESTDIR)
-	@scripts/install add "$(DESTDIR)$(PREFIX)" $(EXECUTABLES)
-
-uninstall: ## remove what install put there
-	@scripts/install remove "$(DESTDIR)$(PREFIX)"
-
-clean: ## remove everything the build made
-	rm -rf build node sim live hearsay "node challenges"
 
 include scripts/tasks.mk scripts/old_targets.mk
 
