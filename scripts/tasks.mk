@@ -125,7 +125,8 @@ test-threads: ## run the unit tests and the specs of code with threads (for SAN=
 
 test-checked: ## run the unit tests and the specs of C modules with a Lua that checks itself
 	@[ build/checked-lua/lib/liblua5.4.a -nt vendor/sources.txt ] || scripts/checked-lua build/checked-lua
-	@LUA_PREFIX=build/checked-lua $(MAKE) BUILD=build/checked EXCEPT='^tests/(cli|live|sim|supervisor)/' test-core
+	@LUA_PREFIX=build/checked-lua $(MAKE) BUILD=build/checked \
+	  EXCEPT='^tests/(challenges|live|node|project|sim/(commands|runs|supervisor))/' test-core
 
 SECONDS = 60
 

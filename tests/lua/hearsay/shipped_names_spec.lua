@@ -6,7 +6,7 @@ local shell = dofile("tests/helpers/shell.lua")
 local testing = require "hearsay.testing"
 
 local SCRIPTS = "challenges '*.md' 'lua/sim/grade/*starters.lua' lua/sim/grade/templates "
-  .. "lua/sim/starters"
+  .. "lua/sim/starters lua/sim/new"
 local POLICIES = table.concat(policies.names, " "):gsub("%S+", "lua/hearsay/gossip/%0.lua")
 local ONLY_OUTSIDE = { ["hearsay.random"] = true, ["hearsay.testing"] = true,
   ["hearsay.world"] = true }
@@ -14,7 +14,7 @@ local ONLY_OUTSIDE = { ["hearsay.random"] = true, ["hearsay.testing"] = true,
 -- What a release's scripts, pages and starters require, and the policies if its `new` copies them.
 local function required_by(commit)
   local copies = shell.output("git ls-tree " .. commit .. " lua/sim/grade/policy_starters.lua "
-    .. "lua/sim/starters/policies.lua")
+    .. "lua/sim/starters/policies.lua lua/sim/new/policies.lua")
   return shell.lines(shell.output(
     ([[git grep -hoE 'require[ (]*"hearsay[a-z_.]*[a-z]"' %s -- %s %s | cut -d'"' -f2 | sort -u]])
       :format(commit, SCRIPTS, copies ~= "" and POLICIES or "")))
