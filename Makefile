@@ -48,7 +48,7 @@ test-host: ## build and test the host without the simulator
 	@scripts/deps build test
 ifeq ($(HAS_SIM),)
 	@$(MAKE) -s all $(HOST_TESTS)
-	@scripts/isolated scripts/test $(BUILD) $(HOST_TESTS) $(shell grep '^tests/' tests/host.txt)
+	@scripts/isolated scripts/test $(BUILD) $(HOST_TESTS) $(HOST_SPECS)
 else
 	+@scripts/test-host
 endif
@@ -174,6 +174,9 @@ SIM_TESTS := $(filter-out $(if $(SUPERVISOR),,%/test_sockets),$(call tests_in,te
 TESTS = $(HOST_TESTS) $(SIM_TESTS)
 FUZZERS = $(patsubst %.c,$(BUILD)/%,$(wildcard tests/node/fuzz/*.c))
 SPECS = $(sort $(shell scripts/specs quick slow full | cut -d : -f 1))
+# The specs that need no cluster. Without the simulator, busted skips their tests tagged #simulator.
+HOST_TAG := -- \#host
+HOST_SPECS = $(wildcard tests/node/*_spec.lua) $(sort $(shell grep -rlx -e '$(HOST_TAG)' tests/lua))
 
 # What tests can make fail: failing_alloc.h and failing_calls.h in tests/c.
 FAILING_ALLOC = malloc calloc realloc strdup

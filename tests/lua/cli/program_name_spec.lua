@@ -1,3 +1,4 @@
+-- #host
 -- Messages get the program's name from cli.program, and the node does without the simulator.
 
 local shell = dofile("tests/helpers/shell.lua")

@@ -1,3 +1,4 @@
+-- #host
 -- Traced messages: their columns, how they are cut, and how control characters are removed.
 
 local trace = require "cli.trace"

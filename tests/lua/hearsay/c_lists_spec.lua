@@ -1,3 +1,4 @@
+-- #host
 -- Each list that a set or a log returns, against each function that takes a list.
 
 local g_set = require "hearsay.crdt.g_set"

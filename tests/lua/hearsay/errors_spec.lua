@@ -1,3 +1,4 @@
+-- #host
 local errors = require "hearsay.errors"
 
 describe("errors", function()

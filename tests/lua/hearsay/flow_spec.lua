@@ -1,3 +1,4 @@
+-- #host
 -- hearsay.flow by itself, with a clock that the tests set.
 
 local fake_node = dofile("tests/lua/hearsay/fake_node.lua")

@@ -1,3 +1,4 @@
+-- #host
 -- Graphs in text files: edge lists, matrices and adjacency lists.
 
 local failure = require "hearsay.internal.failure"

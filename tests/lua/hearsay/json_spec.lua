@@ -1,3 +1,4 @@
+-- #host
 local json = require "hearsay.json"
 local randoms = require "hearsay.random"
 

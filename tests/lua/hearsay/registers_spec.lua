@@ -1,3 +1,4 @@
+-- #host
 -- hearsay.registers: of two writes to a key, the later one wins.
 
 local json = require "hearsay.json"

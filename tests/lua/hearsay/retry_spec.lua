@@ -1,3 +1,4 @@
+-- #host
 local retry = require "hearsay.retry"
 
 local function take(pauses, count)

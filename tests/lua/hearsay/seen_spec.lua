@@ -1,3 +1,4 @@
+-- #host
 local json = require "hearsay.json"
 local seen = require "hearsay.seen"
 

@@ -1,3 +1,4 @@
+-- #host
 local sorted = require "hearsay.sorted"
 
 describe("sorted.keys", function()

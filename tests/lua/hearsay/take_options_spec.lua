@@ -1,3 +1,4 @@
+-- #host
 local take_options = require "hearsay.take_options"
 
 local KNOWN = {

@@ -1,3 +1,4 @@
+-- #host
 local json = require "hearsay.json"
 local text_parts = require "hearsay.internal.text_parts"
 

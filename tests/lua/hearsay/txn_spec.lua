@@ -1,3 +1,4 @@
+-- #host
 -- hearsay.txn: micro-operations checked and run.
 
 local json = require "hearsay.json"

@@ -1,3 +1,4 @@
+-- #host
 -- hearsay.clock.hybrid and hearsay.clock.version_vector.
 
 local hybrid = require "hearsay.clock.hybrid"

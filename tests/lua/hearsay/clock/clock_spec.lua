@@ -1,3 +1,4 @@
+-- #host
 -- hearsay.clock.lamport.
 
 local json = require "hearsay.json"

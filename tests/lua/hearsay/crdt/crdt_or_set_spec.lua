@@ -1,3 +1,4 @@
+-- #host
 local crdt_lab = dofile("tests/lua/hearsay/crdt/crdt_lab.lua")(it, assert)
 local json = require "hearsay.json"
 local or_set = require "hearsay.crdt.or_set"

@@ -1,3 +1,4 @@
+-- #host
 -- Data types that merge: whatever is lost, late or doubled, replicas become equal, and no change is
 -- lost.
 
