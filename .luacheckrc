@@ -4,7 +4,8 @@ max_line_length = 100
 codes = true
 
 -- Definitions for the editor, which make docs writes: they are never run.
--- tests/planted is a link.
-exclude_files = { "lua/types/**", "tests/planted/**" }
+-- The folders of tests that are named here are links.
+exclude_files = { "lua/types/**", "tests/docs/**", "tests/findings/**", "tests/page/**",
+  "tests/planted/**", "tests/screens/**" }
 
 files["tests/**/*_spec.lua"] = { std = "+busted" }
