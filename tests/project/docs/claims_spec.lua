@@ -51,7 +51,7 @@ describe("the page", function()
         ("%s have %d lines, not %s"):format(folders, lines, said))
       rows = rows + 1
     end
-    assert.equal(8, rows)
+    assert.equal(6, rows)
   end)
 
   it("of the core has a command that links a program with the host", function()

@@ -267,6 +267,7 @@ describe("help", function()
     for address, title in pairs({
       ["contributing#adding-a-c-function"] = "A C function",
       ["core#the-core"] = "The host",
+      ["core#the-main-types"] = "The main types",
       ["readme#a-first-node"] = "Hearsay",
       ["server-bugs#three-bugs-without-a-known-report"] = "Four bugs without a known report",
     }) do
