@@ -34,8 +34,8 @@
 --     greeting   `live_here`, between hosts. It has the sender's release, and says whether the
 --                cluster has formed: by the bucket, or by the sender's data if the bucket was lost.
 --
--- **Invariants.** Each has a spec in tests/live/units. 4 and 5 hold only while NATS keeps the bucket.
--- 5 and 6 need a place for the claim file. A host that has none warns unless it has --id.
+-- **Invariants.** Each has a spec in tests/live/units. 4 and 5 hold only while NATS keeps the
+-- bucket. 5 and 6 need a place for the claim file. A host that has none warns unless it has --id.
 --
 -- 1. If several hosts claim an id at the same time, only one succeeds, since a claim is written
 --    only if the record has not changed since it was read.

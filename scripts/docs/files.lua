@@ -1,6 +1,6 @@
 --- The reference and the editor's types, made from the doc comments: `make docs` writes
--- lua/README.md, lua/api and lua/types. tests/project/docs/reference_spec.lua checks that they are up to
--- date.
+-- lua/README.md, lua/api and lua/types. tests/project/docs/reference_spec.lua checks that they are
+-- up to date.
 -- @module docs.files
 
 local comments = require "docs.comments"

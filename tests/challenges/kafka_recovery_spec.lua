@@ -94,7 +94,8 @@ describe("a starting node of durable 5c", function()
   end
 
   it("takes an empty disk for a first start under Maelstrom", function()
-    local lines = dofile("tests/helpers/shell.lua").output(([[d=$(mktemp -d); printf '%%s\n' '%s' '%s' |
+    local shell = dofile("tests/helpers/shell.lua")
+    local lines = shell.output(([[d=$(mktemp -d); printf '%%s\n' '%s' '%s' |
       ./node --data "$d" %s; rm -r "$d"]]):format('{"src":"c0","dest":"n0","body":{"type":"init",'
       .. '"msg_id":1,"node_id":"n0","node_ids":["n0","n1"]}}',
       '{"src":"c1","dest":"n0","body":{"type":"send","msg_id":1,"key":"k","msg":1}}', SCRIPT))

@@ -28,7 +28,8 @@ local TXN = "--consistency-models read-committed"
 local DURABLE = "./node --data {data} challenges/%s.lua durable=true"
 
 -- Workload, program, faults, other options, what happens meanwhile. Each program gets the faults
--- that it survives in virtual time (tests/challenges/survive.lua). It runs on five nodes by default.
+-- that it survives in virtual time (tests/challenges/survive.lua). It runs on five nodes by
+-- default.
 local rows = {
   { "echo", "./node challenges/echo_1.lua", FAULTS },
   { "unique-ids", "./node challenges/unique_ids_2.lua", FAULTS },

@@ -1,5 +1,5 @@
-/*** The methods of hearsay.world that inject disk faults. core/sim/disk/disk_rules.h describes how a
- * faulty disk behaves.
+/*** The methods of hearsay.world that inject disk faults. core/sim/disk/disk_rules.h describes how
+ * a faulty disk behaves.
  * @module hearsay.world */
 #include "bind/bind.h"
 #include "sim/bind/world_box.h"

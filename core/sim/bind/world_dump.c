@@ -24,8 +24,8 @@ static int inspect(lua_State *L)
 
 /*** Returns the calls to a node's disk since `inspect` was called.
  * @tparam string id
- * @treturn string an entry for each call: its time, a space, the text that core/sim/disk/disk_trace.h
- *   describes, and a zero byte */
+ * @treturn string an entry for each call: its time, a space, the text that
+ *   core/sim/disk/disk_trace.h describes, and a zero byte */
 static int disk_trace(lua_State *L)
 {
   push_bytes(L, &world_check_node(L)->disk.trace);

@@ -3,8 +3,8 @@
  *
  * The simulator decides on the faults (lua/sim/nemesis/disks.lua), and gives each node a list of
  * rules. An engine only classifies each call and looks it up in the rules. It reports every sync,
- * and every call whose outcome is not DISK_WORKS. tests/sim/supervisor/native/disks_spec.lua runs the
- * same cases on all engines.
+ * and every call whose outcome is not DISK_WORKS. tests/sim/supervisor/native/disks_spec.lua runs
+ * the same cases on all engines.
  *
  * A rule consists of a digit for the enum disk_call, a digit for the enum disk_outcome, a file
  * pattern and a zero byte. A report has the same format, with the file's path as the pattern.

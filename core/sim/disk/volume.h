@@ -13,8 +13,8 @@
  *   Recover from fsync Failures?", 2020).
  * - A file takes a block for each page that was written or reserved. A hole takes none.
  *
- * crash.h has what a power failure leaves, and tests/sim/reference/ext4 compares all this with ext4.
- * A `mark` is a value of a counter of changes. It stands for all changes up to that one. */
+ * crash.h has what a power failure leaves, and tests/sim/reference/ext4 compares all this with
+ * ext4. A `mark` is a value of a counter of changes. It stands for all changes up to that one. */
 #ifndef HEARSAY_SIM_DISK_VOLUME_H
 #define HEARSAY_SIM_DISK_VOLUME_H
 

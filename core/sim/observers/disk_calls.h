@@ -1,4 +1,5 @@
-/* disk_calls.h - counts the calls that a node's disk reports (sim/disk/disk_rules.h), for each file. */
+/* disk_calls.h - counts the calls that a node's disk reports (sim/disk/disk_rules.h), for each
+ * file. */
 #ifndef HEARSAY_SIM_OBSERVERS_DISK_CALLS_H
 #define HEARSAY_SIM_OBSERVERS_DISK_CALLS_H
 

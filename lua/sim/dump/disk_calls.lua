@@ -4,7 +4,8 @@ local format = require "sim.base.format"
 
 local disk_calls = {}
 
--- Matches one record of the trace: the time, then the fields that core/sim/disk/disk_trace.h describes.
+-- Matches one record of the trace: the time, then the fields that core/sim/disk/disk_trace.h
+-- describes.
 local STEP = "(%d+) (%l+) (%d) (%d+) (%d+) ([^\0\31]*)\31([^\0]*)\0"
 local RESULTS = { ["0"] = "ok", ["2"] = "ENOSPC", ["3"] = "EIO" } -- by enum disk_outcome
 local WORDS = { write = "write {path}, {bytes} at {at}: {result}", sync = "sync {path} begins",

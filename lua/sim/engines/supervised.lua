@@ -1,4 +1,5 @@
--- The engine of native programs in virtual time, which run under the supervisor (core/sim/supervisor).
+-- The engine of native programs in virtual time, which run under the supervisor
+-- (core/sim/supervisor).
 
 local assets = require "sim.base.assets"
 local bundle = require "hearsay.bundle"

@@ -1,4 +1,5 @@
-/* memory_volume.h - a host for sim/disk/volume.h, with a few small files. Each has one possible name. */
+/* memory_volume.h - a host for sim/disk/volume.h, with a few small files. Each has one possible
+ * name. */
 #ifndef HEARSAY_TESTS_MEMORY_VOLUME_H
 #define HEARSAY_TESTS_MEMORY_VOLUME_H
 

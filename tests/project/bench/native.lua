@@ -11,8 +11,8 @@ local native = {}
 local function start(bench, sh, language, time)
   local root = shell.quote(sh.root)
   local pipe = assert(io.popen(("cd %s && %s/%s/measure family - %s/node --lua "
-    .. "%s/tests/project/bench/native_run.lua %s %s"):format(sh.folder, root, bench.build, root, root, time,
-    shell.quote(language.command))))
+    .. "%s/tests/project/bench/native_run.lua %s %s"):format(sh.folder, root, bench.build, root,
+    root, time, shell.quote(language.command))))
   return function()
     local run, cost = pipe:read("l", "l")
     assert(pipe:close() and cost, language.name .. " did not run")

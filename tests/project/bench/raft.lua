@@ -13,8 +13,9 @@ local WITH_SERVERS = ('PATH="$PATH:%s/bin:%s/sbin"; '):format(UNPACKED, UNPACKED
 
 local function run(bench, mode, numbers)
   local folder = bench.folder .. "/raft"
-  local pipe = assert(io.popen(WITH_SERVERS .. ("rm -rf %s; node tests/project/bench/raft.js %s %s %s")
-    :format(folder, mode, folder, numbers)))
+  local pipe = assert(io.popen(WITH_SERVERS
+    .. ("rm -rf %s; node tests/project/bench/raft.js %s %s %s")
+      :format(folder, mode, folder, numbers)))
   local lines = shell.lines(pipe:read("a"))
   assert(pipe:close(), "raft.js has failed; the logs are in " .. folder)
   os.execute("rm -rf " .. folder)

@@ -13,8 +13,9 @@ local ENVIRONMENT = ('env PATH="$PATH:%s/bin" LD_LIBRARY_PATH="%s/lib/$(uname -m
 local function compare(bench, name)
   local virtual = ("./node --lua tests/project/bench/native_run.lua challenges/servers/%s.lua "
     .. "--time-limit %d --rate %d"):format(name, SECONDS, RATE)
-  local real = bench.measure("family", "-", ("%s %s tests/project/bench/servers_natively.py %s %d %d")
-    :format(ENVIRONMENT, lab.python, name, SECONDS, RATE))
+  local real = bench.measure("family", "-",
+    ("%s %s tests/project/bench/servers_natively.py %s %d %d")
+      :format(ENVIRONMENT, lab.python, name, SECONDS, RATE))
   local pipe = assert(io.popen(("%s/measure family - %s"):format(bench.build, virtual)))
   local run, cost = pipe:read("l", "l")
   assert(pipe:close() and cost, name .. " did not run")

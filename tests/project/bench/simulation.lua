@@ -93,8 +93,8 @@ end
 -- Failing runs of 3e with their pages, beside the same script when it passes.
 local function failures(bench)
   local function cost_of(parameter, status)
-    local command = ("./sim test tests/project/bench/scripts/whole_sets.lua %s --challenge 3e --store "
-      .. "%s/store; test $? = %d"):format(parameter, bench.folder, status)
+    local command = ("./sim test tests/project/bench/scripts/whole_sets.lua %s --challenge 3e "
+      .. "--store %s/store; test $? = %d"):format(parameter, bench.folder, status)
     return function()
       return bench.measure("feed", "/dev/null", "sh -c " .. shell.quote(command)).cpu_s * 1e3
     end

@@ -1,7 +1,7 @@
 -- Inspects a loaded module: its functions and classes, with the names of their parameters. Modules
 -- of a node exist only in one, so this is run as a script, too:
 --
---     ./node tests/project/docs/api.lua hearsay hearsay.kv ..     writes {module: description} as JSON
+--     ./node tests/project/docs/api.lua hearsay hearsay.kv ..  writes {module: description} as JSON
 local json = require "hearsay.json"
 
 -- The names of a Lua function's parameters, `...` for more; nil for a C function.

@@ -29,8 +29,8 @@ do
       names[#names + 1] = module.name
     end
   end
-  local text = table.concat(lines_of("./node tests/project/docs/api.lua " .. table.concat(names, " ")
-    .. " </dev/null"))
+  local text = table.concat(lines_of("./node tests/project/docs/api.lua "
+    .. table.concat(names, " ") .. " </dev/null"))
   for name, description in pairs(assert(json.decode(text))) do
     real[name] = description
   end

@@ -87,11 +87,13 @@ describe("in the namespace of the tests,", function()
   end)
 
   it("the manual's examples are skipped on a machine with a network, and fail in CI", function()
-    local command = "./node --lua scripts/busted.lua -o plainTerminal tests/project/docs/tutorial_spec.lua"
+    local command = "./node --lua scripts/busted.lua -o plainTerminal "
+      .. "tests/project/docs/tutorial_spec.lua"
     assert.matches("0 successes / 0 failures / 0 errors / 2 pending.*scripts/isolated",
       on_machine(command).out)
     assert.equal(1, on_machine("HEARSAY_CI=1 " .. command).status)
-    local unguarded = sh:write("unguarded.lua", 'dofile("tests/project/docs/page.lua").run("README.md")')
+    local unguarded = sh:write("unguarded.lua",
+      'dofile("tests/project/docs/page.lua").run("README.md")')
     assert.matches("needs the network namespace", on_machine("./node --lua " .. unguarded).err)
   end)
 

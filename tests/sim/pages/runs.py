@@ -10,8 +10,8 @@ from pathlib import Path
 ROOT = os.path.realpath(os.path.join(os.path.dirname(__file__), "../../.."))
 THREE_E = ["-w", "broadcast", "--bin", "./node challenges/broadcast_3e.lua", "--node-count", "25",
            "--rate", "100", "--time-limit", "20", "--latency", "100"]
-TICKETS = ["--bin", "tests/sim/pages/tickets.lua", "--node-count", "3", "--rate", "10", "--latency", "10",
-           "--time-limit", "10", "--faults", "kill:n0@3.3-6"]
+TICKETS = ["--bin", "tests/sim/pages/tickets.lua", "--node-count", "3", "--rate", "10",
+           "--latency", "10", "--time-limit", "10", "--faults", "kill:n0@3.3-6"]
 COMMANDS = {
     "calm": THREE_E,
     "partitioned": THREE_E + ["--nemesis", "partition"],

@@ -24,7 +24,8 @@ local function words_of(text)
 end
 
 local function fingerprints(tests)
-  local pipe <close> = assert(io.popen("node tests/sim/pages/bench.js '" .. json.encode(tests) .. "'"))
+  local command = "node tests/sim/pages/bench.js '" .. json.encode(tests) .. "'"
+  local pipe <close> = assert(io.popen(command))
   return assert(json.decode(pipe:read("a")))
 end
 

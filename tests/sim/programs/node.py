@@ -1,6 +1,7 @@
 """What the programs of this folder share: a node as people write it in Python, with one quirk or none.
 
-A program is run with the name of its quirk as its argument; ../runs/conformance_spec.lua has the list."""
+A program is run with the name of its quirk as its argument;
+../runs/conformance_spec.lua has the list."""
 
 import json
 import sys

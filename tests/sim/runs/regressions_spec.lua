@@ -83,7 +83,7 @@ describe("once", function()
 
   it("a client gave up on a poll that reads each message by a request #slow", function()
     -- Maelstrom takes 3 s for it, and a request took twice as long here.
-    bench.valid("tests/sim/runs/long_reader.lua", "-w echo --node-count 2 --concurrency 2n --rate 4 "
-      .. "--time-limit 1")
+    bench.valid("tests/sim/runs/long_reader.lua", "-w echo --node-count 2 --concurrency 2n "
+      .. "--rate 4 --time-limit 1")
   end)
 end)

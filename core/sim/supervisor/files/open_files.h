@@ -7,7 +7,8 @@
 
 #include "sim/supervisor/files/tree.h"
 
-/* Returns the error bits (see sim/disk/volume.h) of the open file behind our copy of a descriptor. */
+/* Returns the error bits (see sim/disk/volume.h) of the open file behind our copy of a
+ * descriptor. */
 unsigned open_files_errors(int copy);
 /* Replaces the error bits of the open file behind our copy of a descriptor. */
 void open_files_set_errors(int copy, unsigned errors);

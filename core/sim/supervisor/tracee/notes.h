@@ -1,5 +1,5 @@
-/* notes.h - what the next answer tells the simulator beside the program's output (sim/turn/turn.h). Most
- * notes are about refusals, of which there are two kinds:
+/* notes.h - what the next answer tells the simulator beside the program's output (sim/turn/turn.h).
+ * Most notes are about refusals, of which there are two kinds:
  *
  * - Runtimes try some calls and files, and do without them. We decline those silently. The user
  *   hears of one only if the program ends with its error.

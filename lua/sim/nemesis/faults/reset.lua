@@ -1,5 +1,5 @@
---- The `reset` fault resets the TCP connections of servers. core/sim/supervisor/net/resets.h says which
---- connections, and when.
+--- The `reset` fault resets the TCP connections of servers. core/sim/supervisor/net/resets.h says
+--- which connections, and when.
 
 local json = require "hearsay.json"
 local overlap = require "sim.nemesis.overlap"

@@ -1,6 +1,7 @@
 -- #slow
--- hearsay.raft: groups of nodes that keep one list. tests/challenges/lin_kv_spec.lua has more faults, and
--- tests/sim/runs/broken_raft_spec.lua the rare cases in which a wrong Raft loses entries.
+-- hearsay.raft: groups of nodes that keep one list. tests/challenges/lin_kv_spec.lua has more
+-- faults, and tests/sim/runs/broken_raft_spec.lua the rare cases in which a wrong Raft loses
+-- entries.
 
 local json = require "hearsay.json"
 local randoms = require "hearsay.random"

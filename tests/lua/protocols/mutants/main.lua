@@ -111,8 +111,9 @@ local function run(subject, jobs)
   gather(folder)
   trial_of(subject).prepare(subject, folder)
   for job = 0, jobs - 1 do
-    table.insert(workers, assert(io.popen(("./node --lua tests/lua/protocols/mutants/main.lua %s %d %d")
-      :format(subject.name, job, jobs), "w")))
+    local command = ("./node --lua tests/lua/protocols/mutants/main.lua %s %d %d")
+      :format(subject.name, job, jobs)
+    table.insert(workers, assert(io.popen(command, "w")))
   end
   for _, worker in ipairs(workers) do
     assert(worker:close(), "a job has failed")

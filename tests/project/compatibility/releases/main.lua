@@ -32,8 +32,8 @@ local function run_check(release, name, title, run)
     return
   end
   release:begin(name)
-  local ok, summary = pcall(run, release, dofile("tests/project/compatibility/releases/" .. name .. ".lua"),
-    name)
+  local ok, summary = pcall(run, release,
+    dofile("tests/project/compatibility/releases/" .. name .. ".lua"), name)
   release:expect(ok, "%s", summary)
   if ok and summary:find("^skipped") then
     print(("skip %s: %s"):format(title, summary:match(": (.*)")))

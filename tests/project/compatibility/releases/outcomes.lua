@@ -13,7 +13,8 @@ local outcomes = {}
 
 function outcomes.open(release)
   local self = setmetatable({ release = release, recorded = {}, lines = {},
-    path = ("tests/project/compatibility/releases/outcomes/%s.tsv"):format(release.commit) }, Outcomes)
+    path = ("tests/project/compatibility/releases/outcomes/%s.tsv"):format(release.commit) },
+    Outcomes)
   local file <close> = not IS_UPDATING and io.open(self.path)
   for _, line in ipairs(shell.lines(file and file:read("a") or "")) do
     local status, errors, key = line:match("^(%d+)\t(%a+)\t(.+)")

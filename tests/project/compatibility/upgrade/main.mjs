@@ -68,7 +68,8 @@ async function work(queue) {
 
 const selected = CASES.flatMap(runsOf).filter((run) => run.title.match(process.argv[3]));
 if (selected.length === 0) {
-  console.error(`no title matches ${process.argv[3]}: see tests/project/compatibility/upgrade/cases.mjs`);
+  console.error(`no title matches ${process.argv[3]}: ` +
+    `see tests/project/compatibility/upgrade/cases.mjs`);
   process.exit(2);
 }
 await Promise.all(Array.from({ length: AT_ONCE }, () => work(selected)));

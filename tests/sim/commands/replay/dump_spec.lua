@@ -1,6 +1,6 @@
 -- #full
--- ./sim replay --dump for scripts. tests/sim/supervisor/native and tests/sim/supervisor/servers have
--- programs and servers.
+-- ./sim replay --dump for scripts. tests/sim/supervisor/native and tests/sim/supervisor/servers
+-- have programs and servers.
 
 local shell = dofile("tests/helpers/shell.lua")
 local unchanged = dofile("tests/helpers/unchanged.lua")

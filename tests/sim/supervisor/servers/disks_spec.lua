@@ -14,7 +14,8 @@ describe("on the simulated disk", function()
   local at = desk.open(teardown)
 
   it("SQLite loses its last commit with a rollback journal and synchronous=FULL", function()
-    local ran = at:run("./sim explore tests/sim/supervisor/servers/embedded.lua --seeds 20 --threads 1")
+    local ran = at:run("./sim explore tests/sim/supervisor/servers/embedded.lua --seeds 20 "
+      .. "--threads 1")
     assert.equal(1, ran.status)
     assert.matches("the removal of numbers.db-journal", ran.text, 1, true)
   end)
@@ -38,8 +39,8 @@ describe("on the simulated disk", function()
   end)
 
   it("a program that has yet to start is not attached to PostgreSQL's shared memory", function()
-    local ran = at:run("./sim test tests/sim/supervisor/servers/checkpoints.lua retry=off --rate 10 "
-      .. "--time-limit 4 --faults kill:n0@2-3 --seed 6")
+    local ran = at:run("./sim test tests/sim/supervisor/servers/checkpoints.lua retry=off "
+      .. "--rate 10 --time-limit 4 --faults kill:n0@2-3 --seed 6")
     assert.equal(0, ran.status, ran.out)
   end)
 end)

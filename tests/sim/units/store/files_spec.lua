@@ -49,7 +49,8 @@ describe("the files of a run", function()
         for _, field in ipairs(file.fields) do
           expected[field[1]] = true
         end
-        expected.probe = nil -- only servers have it, see tests/sim/supervisor/servers/services_spec.lua
+        -- Only servers have a probe: see tests/sim/supervisor/servers/services_spec.lua.
+        expected.probe = nil
         assert.same(sorted.keys(expected), sorted.keys(fields[file.name]))
       end
     end

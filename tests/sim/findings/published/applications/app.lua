@@ -5,7 +5,8 @@ local settings = server.parameters({ with = "default",
   app = { "bank", "ioredis", "atomic", "bullmq", "pg_boss", "node_redis", "kysely", "outbox",
     "bee_queue", "typeorm" } }, ...)
 
-local LIBRARIES = "{dir}/../../../../../vendor/local/applications/node_modules" -- see ../servers.lua
+-- See ../servers.lua.
+local LIBRARIES = "{dir}/../../../../../vendor/local/applications/node_modules"
 
 local REDIS, POSTGRES = server.redis(), server.postgres({ schema = "schema.sql" })
 
