@@ -182,7 +182,7 @@ describe("a hint", function()
     for _, passes in ipairs({ true, false }) do
       local spec = sh:write("mine_spec.lua", ([[it("spreads", function()
         require("hearsay.testing").start(%q, { nodes = 2 }) assert(%s) end)]]):format(path, passes))
-      assert.equal(passes, not sh:run("./sim test " .. spec).err:find('no "topology" message'))
+      assert.equal(passes, not sh:run("./sim test " .. spec).out:find('no "topology" message'))
     end
   end)
 end)
