@@ -1,6 +1,5 @@
 #include "node/task.h"
 
-#include "base/hash.h"
 #include "node/message.h"
 #include "node/observer.h"
 #include "node/task_errors.h"
@@ -120,7 +119,6 @@ struct task *task_new(struct node *n, enum task_kind kind, lua_CFunction functio
   t->request_left_us = kind == TASK_MESSAGE ? LONG_JOB_US : 0;
   t->figure = NULL;
   t->spawned_at = 0;
-  t->expired_dest = 0;
   t->began_us = n->now_us;
   lua_pushcfunction(t->co, function);
   return t;
@@ -374,7 +372,6 @@ static void time_out(struct waiter *self)
   WAIT_OBSERVER_NOTE(t->node, rpc_expires, t);
   if (t->node->platform.vtable->request_timed_out != NULL)
     t->node->platform.vtable->request_timed_out(t->node->platform.ctx, t);
-  t->expired_dest = t->rpc_dest;
   lua_pushnil(t->co);
   lua_pushboolean(t->co, t->node->input_is_closed);
   observer_note(t->node, NODE_WAIT_EXPIRES, t);
@@ -394,7 +391,6 @@ int task_request(struct task *t, struct slice dest, int index, int64_t timeout_u
       return -1;
     t->rpc_id = n->next_msg_id++;
     t->rpc_timeout_us = timeout_us;
-    t->rpc_dest = hash_bytes(dest.data, dest.length, 0);
     if (map_set(&n->rpcs, (uint64_t)t->rpc_id, t) != 0)
       return error_set(e, "out of memory");
   }

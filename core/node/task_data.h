@@ -28,8 +28,6 @@ struct task {
   int is_known;                 /* the script has seen its coroutine */
   int64_t rpc_id;               /* msg_id of the request whose reply it waits for */
   int64_t rpc_timeout_us;       /* the time-out of that request */
-  uint64_t rpc_dest;            /* a hash of the name of that request's receiver */
-  uint64_t expired_dest;        /* the same for its last request that has timed out; or 0 */
   struct value_message message; /* the message that it handles */
   struct figure *figure;        /* the statistics of that message's type; may be NULL */
   int64_t began_us;

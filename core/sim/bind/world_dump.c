@@ -233,7 +233,7 @@ static int unanswered(lua_State *L)
 /*** Returns how often the handler of a script has returned nothing for the requests of clients.
  * @tparam string id the node
  * @tparam string type the type of the requests
- * @treturn integer the count
+ * @treturn integer the count; 0 if any such request got a reply in another way
  * @treturn string the handler's file and line; empty if the handler is not the script's own */
 static int empty_returns(lua_State *L)
 {
@@ -244,18 +244,9 @@ static int empty_returns(lua_State *L)
   return 2;
 }
 
-static void set_late_call(lua_State *L, const char *field, struct late_call call)
-{
-  lua_newtable(L);
-  set_integer(L, "sent_us", call.sent_us);
-  set_integer(L, "replied_us", call.replied_us);
-  lua_setfield(L, -2, field);
-}
-
 /*** Returns the lines of scripts whose calls got replies after their time-outs.
- * @treturn {table,...} for each, its `place`, `request` and `has_retries`, the ranges
- *   `min_timeout_us` to `max_timeout_us` and `min_reply_us` to `max_reply_us`, and the `first` and
- *   `last` call, with `sent_us` and `replied_us`; see core/sim/observers/late_replies.h
+ * @treturn {table,...} for each, its `place`, and the ranges `min_timeout_us` to `max_timeout_us`
+ *   and `min_reply_us` to `max_reply_us`; see core/sim/observers/late_replies.h
  * @treturn integer the shortest time-out that any reply has met, in microseconds; or 0 */
 static int late_replies(lua_State *L)
 {
@@ -267,15 +258,10 @@ static int late_replies(lua_State *L)
     lua_newtable(L);
     lua_pushfstring(L, "%s:%d", line->file.text, line->line);
     lua_setfield(L, -2, "place");
-    set_string(L, "request", line->request);
-    lua_pushboolean(L, line->has_retries);
-    lua_setfield(L, -2, "has_retries");
     set_integer(L, "min_timeout_us", line->min_timeout_us);
     set_integer(L, "max_timeout_us", line->max_timeout_us);
     set_integer(L, "min_reply_us", line->min_reply_us);
     set_integer(L, "max_reply_us", line->max_reply_us);
-    set_late_call(L, "first", line->first);
-    set_late_call(L, "last", line->last);
     lua_rawseti(L, -2, (lua_Integer)lua_rawlen(L, -2) + 1);
   }
   lua_pushinteger(L, l->min_met_us);
@@ -283,9 +269,7 @@ static int late_replies(lua_State *L)
 }
 
 /*** Returns the lines of scripts whose failed cas was the last before a handler's acknowledgement.
- * @treturn {table,...} for each, its `place`, and the `type` and `count` of those requests.
- *   `unwritten` counts those in which no earlier cas had succeeded either, and `after_read` those
- *   of them that had read from a store */
+ * @treturn {table,...} for each, its `place`, and the `type` and `count` of those requests */
 static int ignored_cas(lua_State *L)
 {
   const struct ignored_cas *c = &world_check(L)->world->ignored_cas;
@@ -297,8 +281,6 @@ static int ignored_cas(lua_State *L)
     set_string(L, "place", line->place.text);
     set_string(L, "type", line->type);
     set_integer(L, "count", (int64_t)line->acknowledged);
-    set_integer(L, "unwritten", (int64_t)line->unwritten);
-    set_integer(L, "after_read", (int64_t)line->after_read);
     lua_rawseti(L, -2, (lua_Integer)lua_rawlen(L, -2) + 1);
   }
   return 1;

@@ -16,22 +16,12 @@ static int handles_request(const struct task *t)
          !t->message.in_reply_to.is_there;
 }
 
-/* Returns the type of the request that a task handles, or an empty slice. */
-static struct slice request_of(const struct task *t)
-{
-  return handles_request(t) ? (struct slice){t->figure->name, t->figure->length} : SLICE("");
-}
-
-/* Returns whether a task calls a receiver at which its last time-out occurred. */
-static int is_retry(const struct task *t)
-{
-  return t->rpc_dest == t->expired_dest;
-}
-
 void requests_note_sent(struct member *m, const struct node *n, struct slice dest,
                         struct slice line)
 {
   unanswered_note_sent(&m->world->unanswered, line);
+  if (is_client(m->world, dest))
+    unanswered_note_client_reply(&m->world->unanswered, dest, line);
   if (handles_request(n->current))
     ignored_cas_note_sent(&m->world->ignored_cas, n->current, dest, line);
 }
@@ -40,8 +30,10 @@ void requests_note_taken(struct member *m, const struct task *handler, struct sl
                          struct slice src, int64_t msg_id)
 {
   struct world *w = m->world;
-  ignored_cas_note_request(&w->ignored_cas, handler);
+  ignored_cas_forget(&w->ignored_cas, handler);
   struct request_type *counts = unanswered_type(&w->unanswered, type);
+  if (is_client(w, src))
+    unanswered_note_client_request(&w->unanswered, type, src, msg_id);
   if (counts == NULL)
     return;
   counts->from_clients += (uint64_t)is_client(w, src);
@@ -60,7 +52,8 @@ void requests_note_empty_return(struct member *m, const struct task *handler, st
   counts->empty_returns++;
   src.data = lua_tolstring(handler->co, handler->message.src, &src.length);
   if (is_client(m->world, src))
-    unanswered_note_empty_return(counts, slice_of(m->name));
+    unanswered_note_empty_return(&m->world->unanswered, counts, slice_of(m->name), src,
+                                 handler->message.msg_id.number);
 }
 
 void requests_note_time_out(struct member *m, const struct task *asker)
@@ -75,12 +68,9 @@ void requests_note_time_out(struct member *m, const struct task *asker)
                                       .msg_id = asker->rpc_id,
                                       .file = place.short_src,
                                       .line = place.currentline,
-                                      .request = request_of(asker),
                                       .timeout_us = asker->rpc_timeout_us,
                                       .sent_us =
                                         asker->waiter.item.deadline_us - asker->rpc_timeout_us};
-  if (is_retry(asker))
-    late_replies_note_retry(&w->late_replies, call.file, call.line);
   late_replies_note_time_out(&w->late_replies, &call);
 }
 
@@ -91,16 +81,15 @@ void requests_note_reply(struct member *m, const struct node *n, const struct ta
   lua_Debug frame;
   struct error place;
   if (asker == NULL) {
-    late_replies_note_stray(&w->late_replies, slice_of(m->name), in_reply_to, n->now_us,
-                            w->schedule.now_us);
+    late_replies_note_stray(&w->late_replies, slice_of(m->name), in_reply_to, n->line, n->now_us);
     return;
   }
   late_replies_note_in_time(&w->late_replies, asker->rpc_timeout_us);
-  if (is_retry(asker) && task_find_place(asker, &frame))
-    late_replies_note_retry(&w->late_replies, frame.short_src, frame.currentline);
   if (handles_request(asker) && ignored_cas_has_failed(&w->ignored_cas, asker, n->line) &&
       task_find_place(asker, &frame)) {
     (void)error_set(&place, "%s:%d", frame.short_src, frame.currentline);
-    ignored_cas_note_failure(&w->ignored_cas, asker, request_of(asker), place.text);
+    ignored_cas_note_failure(&w->ignored_cas, asker,
+                             (struct slice){asker->figure->name, asker->figure->length},
+                             place.text);
   }
 }

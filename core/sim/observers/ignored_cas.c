@@ -13,23 +13,12 @@ static void *open_state(struct ignored_cas *c)
 void ignored_cas_free(struct ignored_cas *c)
 {
   map_free(&c->tasks);
-  map_free(&c->writers);
-  map_free(&c->readers);
 }
 
 void ignored_cas_forget(struct ignored_cas *c, const void *task)
 {
   if (c->tasks.count > 0)
     (void)map_remove(&c->tasks, (uintptr_t)task);
-}
-
-void ignored_cas_note_request(struct ignored_cas *c, const void *task)
-{
-  ignored_cas_forget(c, task);
-  if (c->writers.count > 0)
-    (void)map_remove(&c->writers, (uintptr_t)task);
-  if (c->readers.count > 0)
-    (void)map_remove(&c->readers, (uintptr_t)task);
 }
 
 /* Scripts and services write their messages without blanks, so a search finds a field. */
@@ -56,8 +45,6 @@ void ignored_cas_note_sent(struct ignored_cas *c, const void *task, struct slice
   if (is_store(dest)) {
     if (has_text(line, "\"type\":\"cas\"") && has_text(line, "\"msg_id\":"))
       (void)map_set(&c->tasks, (uintptr_t)task, open_state(c));
-    else if (has_text(line, "\"type\":\"read\""))
-      (void)map_set(&c->readers, (uintptr_t)task, c);
     else if (c->tasks.count > 0 && has_text(line, "\"type\":\"write\""))
       ignored_cas_forget(c, task);
     return;
@@ -68,10 +55,6 @@ void ignored_cas_note_sent(struct ignored_cas *c, const void *task, struct slice
   struct failed_cas *failed = state;
   if (is_acknowledgement(line, failed->type)) {
     failed->acknowledged++;
-    if (map_get(&c->writers, (uintptr_t)task) == NULL) {
-      failed->unwritten++;
-      failed->after_read += map_get(&c->readers, (uintptr_t)task) != NULL;
-    }
     ignored_cas_forget(c, task);
   }
 }
@@ -81,10 +64,7 @@ int ignored_cas_has_failed(struct ignored_cas *c, const void *task, struct slice
   if (c->tasks.count == 0 || map_get(&c->tasks, (uintptr_t)task) != open_state(c))
     return 0;
   ignored_cas_forget(c, task);
-  if (has_text(reply, "\"type\":\"error\""))
-    return 1;
-  (void)map_set(&c->writers, (uintptr_t)task, c);
-  return 0;
+  return has_text(reply, "\"type\":\"error\"");
 }
 
 void ignored_cas_note_failure(struct ignored_cas *c, const void *task, struct slice type,

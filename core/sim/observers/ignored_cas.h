@@ -17,8 +17,6 @@ struct failed_cas {
   struct error place; /* the script's file and line */
   char type[IGNORED_CAS_TYPE_BYTES];
   uint64_t acknowledged; /* the requests that got an "_ok" after such a failure */
-  uint64_t unwritten;    /* those of them in which no earlier cas had succeeded either */
-  uint64_t after_read;   /* those of the unwritten requests that had read from a store */
 };
 
 /* A zeroed struct is empty. Further lines, and types with longer names, are ignored. Out of memory
@@ -28,17 +26,12 @@ struct ignored_cas {
   size_t count;
 
   /* private */
-  struct map tasks;   /* for each task whose last cas is open or has failed, that state */
-  struct map writers; /* the set of tasks in whose request a cas has succeeded */
-  struct map readers; /* the set of tasks whose request has read from a store */
+  struct map tasks; /* for each task whose last cas is open or has failed, that state */
 };
 
 void ignored_cas_free(struct ignored_cas *c);
 
-/* Notes that a task begins to handle a new request. */
-void ignored_cas_note_request(struct ignored_cas *c, const void *task);
-
-/* Forgets a task's last cas, for example since its outcome is unknown after a time-out. */
+/* Forgets a task's last cas, when it begins a new request or when the cas has timed out. */
 void ignored_cas_forget(struct ignored_cas *c, const void *task);
 
 /* Looks at a message that the handler of a request sends. */

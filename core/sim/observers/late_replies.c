@@ -41,8 +41,6 @@ static struct late_line *line_of(struct late_replies *l, const struct timed_out_
   line = &l->lines[l->count++];
   (void)error_set(&line->file, "%s", call->file);
   line->line = call->line;
-  if (call->request.length > 0 && call->request.length < sizeof line->request)
-    memcpy(line->request, call->request.data, call->request.length);
   return line;
 }
 
@@ -57,13 +55,6 @@ void late_replies_note_time_out(struct late_replies *l, const struct timed_out_c
     .key = key, .line = line_of(l, call), .timeout_us = call->timeout_us, .sent_us = call->sent_us};
 }
 
-void late_replies_note_retry(struct late_replies *l, const char *file, int line)
-{
-  struct late_line *found = find_line(l, file, line);
-  if (found != NULL)
-    found->has_retries = 1;
-}
-
 void late_replies_note_in_time(struct late_replies *l, int64_t timeout_us)
 {
   if (l->min_met_us == 0 || timeout_us < l->min_met_us)
@@ -76,8 +67,15 @@ static void widen(int64_t *min, int64_t *max, int64_t value)
   *max = value > *max ? value : *max;
 }
 
+/* Scripts and services write their messages without blanks, so a search finds a field. */
+static int is_time_out_error(struct slice reply)
+{
+  return slice_find(reply, SLICE("\"type\":\"error\"")) < reply.length &&
+         slice_find(reply, SLICE("\"code\":0")) < reply.length;
+}
+
 void late_replies_note_stray(struct late_replies *l, struct slice node, int64_t in_reply_to,
-                             int64_t node_us, int64_t world_us)
+                             struct slice reply, int64_t node_us)
 {
   if (l->expired == NULL)
     return;
@@ -87,10 +85,10 @@ void late_replies_note_stray(struct late_replies *l, struct slice node, int64_t 
   if (line == NULL || call->key != key)
     return;
   call->line = NULL; /* a copy of this reply does not count again */
+  if (is_time_out_error(reply))
+    return;
   const int64_t reply_us = node_us - call->sent_us;
-  line->last = (struct late_call){.sent_us = world_us - reply_us, .replied_us = world_us};
   if (line->count++ == 0) {
-    line->first = line->last;
     line->min_timeout_us = call->timeout_us;
     line->min_reply_us = reply_us;
   }

@@ -10,23 +10,15 @@
 
 #include <stdint.h>
 
-enum { LATE_REPLIES_LINES = 16, LATE_REPLIES_TYPE_BYTES = 64 };
-
-/* The time from a call until its reply, by the world's clock. */
-struct late_call {
-  int64_t sent_us, replied_us;
-};
+enum { LATE_REPLIES_LINES = 16 };
 
 /* The late replies to the calls of one line. The times are set only if `count` is not 0. */
 struct late_line {
   struct error file;
   int line;
-  char request[LATE_REPLIES_TYPE_BYTES]; /* see timed_out_call; of the line's first time-out */
-  int has_retries;                       /* see late_replies_note_retry */
   uint64_t count;
   int64_t min_timeout_us, max_timeout_us;
   int64_t min_reply_us, max_reply_us; /* how long the replies took */
-  struct late_call first, last;
 };
 
 struct expired_call;
@@ -47,7 +39,6 @@ struct timed_out_call {
   int64_t msg_id;
   const char *file; /* the script's file and line */
   int line;
-  struct slice request; /* the type of the request whose handler has called; empty in other tasks */
   int64_t timeout_us;
   int64_t sent_us; /* by the node's clock */
 };
@@ -57,16 +48,13 @@ void late_replies_free(struct late_replies *l);
 /* Remembers a call, in case its reply still arrives. Out of memory only costs the evidence. */
 void late_replies_note_time_out(struct late_replies *l, const struct timed_out_call *call);
 
-/* Notes that a task has called a receiver again after a time-out. This counts only for a line at
- * which some call has timed out. */
-void late_replies_note_retry(struct late_replies *l, const char *file, int line);
-
 /* Notes that a call with this time-out got its reply in time. */
 void late_replies_note_in_time(struct late_replies *l, int64_t timeout_us);
 
-/* Counts a reply for which no task waits, if it answers a call that has timed out. `node_us` is the
- * time by the node's clock, and `world_us` the same time by the world's clock. */
+/* Counts a reply for which no task waits, if it answers a call that has timed out. A reply that is
+ * itself a time-out error does not count, since waiting for it would not have helped. `node_us` is
+ * the time by the node's clock. */
 void late_replies_note_stray(struct late_replies *l, struct slice node, int64_t in_reply_to,
-                             int64_t node_us, int64_t world_us);
+                             struct slice reply, int64_t node_us);
 
 #endif

@@ -2,6 +2,7 @@
 
 #include "base/hash.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 void unanswered_free(struct unanswered *u)
@@ -9,6 +10,8 @@ void unanswered_free(struct unanswered *u)
   for (size_t i = 0; i < u->count; i++)
     map_free(&u->types[i].empty_by_node);
   map_free(&u->requests);
+  map_free(&u->awaited);
+  map_free(&u->returned);
   envelope_free(&u->sent);
 }
 
@@ -34,11 +37,38 @@ struct request_type *unanswered_find(struct unanswered *u, struct slice name)
 
 uint64_t unanswered_empty_returns(const struct request_type *type, struct slice node)
 {
-  return (uintptr_t)map_get(&type->empty_by_node, key_of(node, 0));
+  return type->is_answered_by_hand ? 0 : (uintptr_t)map_get(&type->empty_by_node, key_of(node, 0));
 }
 
-void unanswered_note_empty_return(struct request_type *type, struct slice node)
+void unanswered_note_client_request(struct unanswered *u, struct slice type, struct slice client,
+                                    int64_t msg_id)
 {
+  struct request_type *counts = unanswered_find(u, type);
+  if (counts != NULL && u->awaited.count < UNANSWERED_REQUESTS)
+    (void)map_set(&u->awaited, key_of(client, msg_id), counts);
+}
+
+/* Every reply to a client comes here, so this searches for the field and parses nothing else. The
+ * line ends with a brace, at which strtoll stops at the latest. */
+void unanswered_note_client_reply(struct unanswered *u, struct slice client, struct slice line)
+{
+  const struct slice field = SLICE("\"in_reply_to\":");
+  const size_t at = slice_find(line, field);
+  if (at == line.length || u->awaited.count == 0)
+    return;
+  const uint64_t key = key_of(client, strtoll(line.data + at + field.length, NULL, 10));
+  (void)map_remove(&u->awaited, key);
+  struct request_type *type = u->returned.count > 0 ? map_remove(&u->returned, key) : NULL;
+  if (type != NULL)
+    type->is_answered_by_hand = 1;
+}
+
+void unanswered_note_empty_return(struct unanswered *u, struct request_type *type,
+                                  struct slice node, struct slice client, int64_t msg_id)
+{
+  const uint64_t key = key_of(client, msg_id);
+  if (map_get(&u->awaited, key) == NULL || map_set(&u->returned, key, type) != 0)
+    type->is_answered_by_hand = 1;
   const uintptr_t count = (uintptr_t)unanswered_empty_returns(type, node) + 1;
   (void)map_set(&type->empty_by_node, key_of(node, 0), (void *)count); // NOLINT: it is a count
 }

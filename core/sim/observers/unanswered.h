@@ -8,7 +8,8 @@
  *
  * A single node may still leave all its clients without an answer. So the observer also counts, for
  * each node, the clients' requests for which the handler has returned nothing. It does this for
- * settled types too.
+ * settled types too. If such a request gets a reply in another way, however late, then an empty
+ * return proves nothing for its type, and the counts of that type are 0.
  */
 #ifndef HEARSAY_SIM_OBSERVERS_UNANSWERED_H
 #define HEARSAY_SIM_OBSERVERS_UNANSWERED_H
@@ -23,7 +24,8 @@ enum { UNANSWERED_TYPES = 32, UNANSWERED_NAME_BYTES = 64, UNANSWERED_REQUESTS = 
 struct request_type {
   char name[UNANSWERED_NAME_BYTES];
   size_t name_length;
-  int is_settled; /* a request got a reply, or there were too many requests to tell */
+  int is_settled;          /* a request got a reply, or there were too many requests to tell */
+  int is_answered_by_hand; /* a client got a reply although the handler returned nothing */
   uint64_t requests;
   uint64_t from_clients;
   uint64_t empty_returns;   /* how often a handler has returned nothing */
@@ -41,6 +43,8 @@ struct unanswered {
   /* private */
   size_t open_count;   /* the number of types that are not settled */
   struct map requests; /* maps a request's sender and msg_id to its type */
+  struct map awaited;  /* the same for the requests of clients that have no reply yet */
+  struct map returned; /* those of them for which the handler has returned nothing */
   struct envelope sent;
 };
 
@@ -54,8 +58,16 @@ struct request_type *unanswered_type(struct unanswered *u, struct slice name);
  * if the type is ignored. */
 struct request_type *unanswered_find(struct unanswered *u, struct slice name);
 
+/* Remembers a client's request until it gets a reply. */
+void unanswered_note_client_request(struct unanswered *u, struct slice type, struct slice client,
+                                    int64_t msg_id);
+
+/* Looks at a line that a script sends to a client. */
+void unanswered_note_client_reply(struct unanswered *u, struct slice client, struct slice line);
+
 /* Records that the handler on `node` has returned nothing for a client's request of this type. */
-void unanswered_note_empty_return(struct request_type *type, struct slice node);
+void unanswered_note_empty_return(struct unanswered *u, struct request_type *type,
+                                  struct slice node, struct slice client, int64_t msg_id);
 
 /* Returns how often the handler on `node` has returned nothing for a client's request of this
  * type. */

@@ -9,9 +9,6 @@ local schema = require "sim.base.schema"
 ---@field place string the file and line of the cas, such as "mine.lua:6"
 ---@field type string the type of the requests
 ---@field count integer
----@field is_dropped boolean true if the cas was the write of some of those requests: no earlier cas
----   had succeeded, and it followed a read or was the client's own cas. Any other cas may be meant
----   to fail, as in an election
 
 local ignored_cas = {}
 
@@ -20,15 +17,14 @@ local ignored_cas = {}
 local WRITES = { "add", "broadcast", "send", "write", "cas", "txn", "generate" }
 
 ignored_cas.schema = schema.list(schema.object({ place = schema.text, type = schema.text,
-  count = schema.integer, is_dropped = schema.boolean }))
+  count = schema.integer }))
 
 ---@param run sim.Driver a run whose world has not been closed yet
 ---@return sim.IgnoredCas[]? # nil if there is no such handler
 function ignored_cas.read(run)
   local found = lists.map(run.world:ignored_cas(), function(of)
     return lists.contains(WRITES, of.type) and { place = format.clean(of.place), type = of.type,
-      count = of.count, is_dropped = (of.type == "cas" and of.unwritten or of.after_read) > 0 }
-      or nil
+      count = of.count } or nil
   end)
   return found[1] and found or nil
 end

@@ -5,40 +5,29 @@
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local schema = require "sim.base.schema"
-local undisturbed = require "sim.diagnosis.undisturbed"
 
 ---@class (exact) sim.LateReplies the calls of one line that got their replies after their time-outs
 ---@field place string the file and line of the calls, such as "mine.lua:15"
 ---@field timeout_us [integer, integer] the shortest and the longest of their time-outs
 ---@field reply_us [integer, integer] the shortest and the longest time that their replies took
 ---@field is_always boolean true if no call in the run got its reply within so short a time-out
----@field is_undisturbed boolean true if its first or last late reply came while no fault acted
----@field request string? the type of the request whose handler makes the calls; nil for other tasks
----@field has_retries boolean true if a task called the same receiver again after a time-out
 
 local late_replies = {}
 
 local RANGE = schema.tuple(schema.integer, schema.integer)
 
 late_replies.schema = schema.list(schema.object({ place = schema.text, timeout_us = RANGE,
-  reply_us = RANGE, is_always = schema.boolean, is_undisturbed = schema.boolean,
-  has_retries = schema.boolean }, { request = schema.text }))
+  reply_us = RANGE, is_always = schema.boolean }))
 
 ---@param run sim.Driver a run whose world has not been closed yet
 ---@return sim.LateReplies[]? # nil if there is no such line
 function late_replies.read(run)
   local lines, min_met_us = run.world:late_replies()
-  local function is_undisturbed(call)
-    return undisturbed(run, call.sent_us - run.start_us, call.replied_us - run.start_us)
-  end
   local found = lists.map(run.start_us and lines or {}, function(line)
     return {
       place = format.clean(line.place), timeout_us = { line.min_timeout_us, line.max_timeout_us },
       reply_us = { line.min_reply_us, line.max_reply_us },
-      is_always = min_met_us == 0 or line.max_timeout_us < min_met_us,
-      is_undisturbed = is_undisturbed(line.first) or is_undisturbed(line.last),
-      request = line.request ~= "" and format.clean(line.request) or nil,
-      has_retries = line.has_retries }
+      is_always = min_met_us == 0 or line.max_timeout_us < min_met_us }
   end)
   return found[1] and found or nil
 end
@@ -52,20 +41,13 @@ local function in_milliseconds(range)
   return table.concat(lists.distinct(texts), " to ") .. " ms"
 end
 
---- Returns whether the time-out equals the round trip, so that the replies only just miss it.
----@param of sim.LateReplies
----@return boolean
-function late_replies.is_just_missed(of)
-  return in_milliseconds(of.timeout_us) == in_milliseconds(of.reply_us)
-end
-
 ---@param of sim.LateReplies
 ---@return string # a sentence with "%s" in place of the line
 local function template_of(of)
   local timeout, reply = in_milliseconds(of.timeout_us), in_milliseconds(of.reply_us)
   local start = of.is_always and "The calls at %s time out after "
     or "Some calls at %s timed out after "
-  if late_replies.is_just_missed(of) then
+  if timeout == reply then
     return start .. timeout .. ", which is just the time of a round trip."
   elseif of.is_always then
     return ("%s%s, but their replies take %s."):format(start, timeout, reply)

@@ -8,6 +8,7 @@ local frozen = require "sim.record.frozen"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local schema = require "sim.base.schema"
+local sorted = require "hearsay.sorted"
 local value = require "sim.base.value"
 
 ---@class (exact) sim.KeyAccess a read or a change of a key, as a service has handled it
@@ -35,7 +36,7 @@ local value = require "sim.base.value"
 ---@field is_in_background boolean? true if the checker objects, and a node made one of the two
 ---   writes while it handled no operation
 ---@field is_tied boolean? true if one of the nodes wrote while it was handling an operation that
----   the failure concerns
+---   the failure concerns, or if the failure names what the key has lost
 
 ---@class (exact) sim.SharedResult
 ---@field time_us integer when the later client got the result, since the load began
@@ -49,6 +50,7 @@ local value = require "sim.base.value"
 ---@field lost_sum integer the increments of an integer that its writers had not read
 ---@field steps sim.OverwriteStep[]? the first example of a lost update
 ---@field dropped any[]? the elements of a list that this example has removed
+---@field dropped_names string[]? the names of the fields that it has removed from an object
 
 ---@class (exact) sim.OverwriteRecord
 ---@field count integer see sim.Overwrites
@@ -131,6 +133,18 @@ local function dropped_elements(before, after)
   return lists.filter(old, function(element) return not is_kept[value.key(element)] end)
 end
 
+-- Returns the names of the fields that the object `before` has, and the object `after` lacks.
+---@param before string
+---@param after string
+---@return string[]
+local function dropped_names(before, after)
+  local old, new = value.decode(before), value.decode(after)
+  if type(old) ~= "table" or type(new) ~= "table" or json.is_array(old) then
+    return {}
+  end
+  return lists.filter(sorted.keys(old), function(name) return new[name] == nil end)
+end
+
 ---@param text string? a value as JSON; nil for a key that does not exist, which counts as 0
 ---@return integer?
 local function integer_of(text)
@@ -156,6 +170,7 @@ local function judge(record, key, write)
   if not key.steps and replaced.read and read.order < replaced.order then
     key.steps = steps_of({ replaced.read, read, replaced, write })
     key.dropped = dropped_elements(replaced.text, write.text)
+    key.dropped_names = dropped_names(replaced.text, write.text)
     table.insert(record.keys, key)
   end
 end
@@ -192,15 +207,24 @@ function overwrites.recorder(now_us)
   end, record
 end
 
+-- Returns the key's last value if a wrong final read of a counter shows that value, or else nil.
+---@param key sim.WatchedKey
+---@param result table the checker's result
+---@return integer?
+local function wrongly_read(key, result)
+  local last = integer_of(key.change.text)
+  return last and result.acceptable
+    and lists.find(result.errors, function(wrong) return wrong.value == last end) and last or nil
+end
+
 -- Returns whether a wrong final read of a counter shows the key's last value, and would be right
 -- with the increments that the key has lost.
 ---@param key sim.WatchedKey
 ---@param result table the checker's result
 ---@return boolean
 local function explains_sum(key, result)
-  local last = integer_of(key.change.text)
-  if not (last and result.acceptable
-    and lists.find(result.errors, function(wrong) return wrong.value == last end)) then
+  local last = wrongly_read(key, result)
+  if not last then
     return false
   end
   local sum = last + key.lost_sum
@@ -220,6 +244,19 @@ local function missing_values(result)
     end
   end
   return is_missing
+end
+
+-- Returns whether the failure names what a key has lost: a wrong read shows a sum that has lost
+-- increments, or the checker misses the name of a removed field, as in a set that is an object.
+---@param key sim.WatchedKey
+---@param result table the checker's result
+---@param is_missing table<any, true>
+---@return any
+local function is_loss_named(key, result, is_missing)
+  return key.lost_sum > 0 and wrongly_read(key, result)
+    or lists.find(key.dropped_names, function(name)
+      return is_missing[value.key(tonumber(name) or name)]
+    end)
 end
 
 -- Returns the operations that a node was handling all the time from its read to its write.
@@ -278,8 +315,8 @@ local function concern_of(run, named, is_missing)
 end
 
 --- Chooses the example for a run. It prefers a key that has caused the failure, and then a key that
---- a node overwrote while it was handling an operation which the failure concerns, and then
---- a key that it overwrote in the background.
+--- the failure concerns, by what it has lost or by the operation that its writer was handling, and
+--- then a key that a node overwrote in the background.
 ---@param record sim.OverwriteRecord?
 ---@param run sim.Run a judged run
 ---@param named_by fun(run: sim.Run): sim.Operation[] returns the operations that its checker names
@@ -298,10 +335,11 @@ function overwrites.blame(record, run, named_by)
   end) or lists.find(examined, function(key) return shared_result(key, run) end)
   local is_concerned = examined[1] and concern_of(run, named_by(run), is_missing)
   local tied = cause or lists.find(examined, function(key)
-    return lists.find(handled_during(key, key.steps[3], run), is_concerned)
+    return is_loss_named(key, result, is_missing)
+      or lists.find(handled_during(key, key.steps[3], run), is_concerned)
       or lists.find(handled_during(key, key.steps[4], run), is_concerned)
   end)
-  local in_background = not tied and lists.find(examined, function(key)
+  local in_background = lists.find(tied and { tied } or examined, function(key)
     return not (handled_during(key, key.steps[3], run)[1]
       and handled_during(key, key.steps[4], run)[1])
   end)

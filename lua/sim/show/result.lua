@@ -168,7 +168,7 @@ local function parts_below(page, account, view)
   for _, item in ipairs(shown.items) do
     local role = ROLES[item.role]
     local name = item.timeline and "how a value was lost"
-      or item.topic == "condition" and ROLES.note.name or role.name
+      or item.name or order.entry(item.topic).name or role.name
     local part = { rank = role.rank, name = name,
       needs_its_end = item.role == "symptom" and lead and lead.role == "cause" or nil,
       lines = page:lines_of(function(lines) item_lines.add(lines, item, form) end) }

@@ -654,17 +654,17 @@ function a_world:unanswered() end
 ---Returns how often the handler of a script has returned nothing for the requests of clients.
 ---@param id string the node
 ---@param type string the type of the requests
----@return integer # the count
+---@return integer # the count; 0 if any such request got a reply in another way
 ---@return string # the handler's file and line; empty if the handler is not the script's own
 function a_world:empty_returns(id, type) end
 
 ---Returns the lines of scripts whose calls got replies after their time-outs.
----@return table[] # for each, its `place`, `request` and `has_retries`, the ranges `min_timeout_us` to `max_timeout_us` and `min_reply_us` to `max_reply_us`, and the `first` and `last` call, with `sent_us` and `replied_us`; see core/sim/observers/late_replies.h
+---@return table[] # for each, its `place`, and the ranges `min_timeout_us` to `max_timeout_us` and `min_reply_us` to `max_reply_us`; see core/sim/observers/late_replies.h
 ---@return integer # the shortest time-out that any reply has met, in microseconds; or 0
 function a_world:late_replies() end
 
 ---Returns the lines of scripts whose failed cas was the last before a handler's acknowledgement.
----@return table[] # for each, its `place`, and the `type` and `count` of those requests. `unwritten` counts those in which no earlier cas had succeeded either, and `after_read` those of them that had read from a store
+---@return table[] # for each, its `place`, and the `type` and `count` of those requests
 function a_world:ignored_cas() end
 
 return world

@@ -27,7 +27,6 @@ TEST(only_the_handler_whose_cas_has_failed_counts)
   assert_int_equal(c.lines[0].acknowledged, 0);
   acknowledge(&c, &task);
   assert_int_equal(c.lines[0].acknowledged, 1);
-  assert_int_equal(c.lines[0].unwritten, 1);
   ignored_cas_free(&c);
 }
 
@@ -38,23 +37,9 @@ TEST(a_retry_or_a_new_request_clears_a_failure)
   cas(&c, SUCCEEDED);
   acknowledge(&c, &task);
   cas(&c, FAILED);
-  ignored_cas_note_request(&c, &task);
+  ignored_cas_forget(&c, &task);
   acknowledge(&c, &task);
   assert_int_equal(c.lines[0].acknowledged, 0);
-  ignored_cas_free(&c);
-}
-
-TEST(a_success_counts_only_within_its_request)
-{
-  struct ignored_cas c = {0};
-  cas(&c, SUCCEEDED);
-  cas(&c, FAILED);
-  acknowledge(&c, &task);
-  ignored_cas_note_request(&c, &task);
-  cas(&c, FAILED);
-  acknowledge(&c, &task);
-  assert_int_equal(c.lines[0].acknowledged, 2);
-  assert_int_equal(c.lines[0].unwritten, 1);
   ignored_cas_free(&c);
 }
 

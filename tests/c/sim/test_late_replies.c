@@ -16,16 +16,14 @@ static void time_out(struct late_replies *l, int64_t msg_id, int line, int64_t t
 TEST(only_the_first_reply_to_a_call_that_has_timed_out_counts)
 {
   struct late_replies l = {0};
-  late_replies_note_stray(&l, SLICE("n1"), 1, 210, 1210);
+  late_replies_note_stray(&l, SLICE("n1"), 1, SLICE("{}"), 210);
   time_out(&l, 1, 1, 100);
-  late_replies_note_stray(&l, SLICE("n2"), 1, 210, 1210);
-  late_replies_note_stray(&l, SLICE("n1"), 2, 210, 1210);
+  late_replies_note_stray(&l, SLICE("n2"), 1, SLICE("{}"), 210);
+  late_replies_note_stray(&l, SLICE("n1"), 2, SLICE("{}"), 210);
   assert_int_equal(l.lines[0].count, 0);
-  late_replies_note_stray(&l, SLICE("n1"), 1, 210, 1210);
-  late_replies_note_stray(&l, SLICE("n1"), 1, 900, 1900);
+  late_replies_note_stray(&l, SLICE("n1"), 1, SLICE("{}"), 210);
+  late_replies_note_stray(&l, SLICE("n1"), 1, SLICE("{}"), 900);
   assert_int_equal(l.lines[0].count, 1);
-  assert_int_equal(l.lines[0].first.sent_us, 1010);
-  assert_int_equal(l.lines[0].last.replied_us, 1210);
   late_replies_free(&l);
 }
 
@@ -34,8 +32,8 @@ TEST(a_line_keeps_the_range_of_its_times)
   struct late_replies l = {0};
   time_out(&l, 1, 1, 100);
   time_out(&l, 2, 1, 50);
-  late_replies_note_stray(&l, SLICE("n1"), 1, 210, 210);
-  late_replies_note_stray(&l, SLICE("n1"), 2, 410, 410);
+  late_replies_note_stray(&l, SLICE("n1"), 1, SLICE("{}"), 210);
+  late_replies_note_stray(&l, SLICE("n1"), 2, SLICE("{}"), 410);
   late_replies_note_in_time(&l, 300);
   late_replies_note_in_time(&l, 500);
   assert_int_equal(l.count, 1);
@@ -47,16 +45,15 @@ TEST(a_line_keeps_the_range_of_its_times)
   late_replies_free(&l);
 }
 
-TEST(a_retry_counts_only_at_a_line_that_has_timed_out)
+TEST(a_time_out_error_is_no_late_reply)
 {
   struct late_replies l = {0};
   time_out(&l, 1, 1, 100);
-  late_replies_note_retry(&l, "a.lua", 2);
-  late_replies_note_retry(&l, "b.lua", 1);
-  assert_false(l.lines[0].has_retries);
-  late_replies_note_retry(&l, "a.lua", 1);
-  assert_true(l.lines[0].has_retries);
-  assert_int_equal(l.count, 1);
+  time_out(&l, 2, 1, 100);
+  late_replies_note_stray(&l, SLICE("n1"), 1, SLICE("{\"type\":\"error\",\"code\":0}"), 210);
+  assert_int_equal(l.lines[0].count, 0);
+  late_replies_note_stray(&l, SLICE("n1"), 2, SLICE("{\"type\":\"error\",\"code\":20}"), 210);
+  assert_int_equal(l.lines[0].count, 1);
   late_replies_free(&l);
 }
 
@@ -65,7 +62,7 @@ TEST(further_lines_are_ignored)
   struct late_replies l = {0};
   for (int i = 0; i <= LATE_REPLIES_LINES; i++) {
     time_out(&l, i, i, 100);
-    late_replies_note_stray(&l, SLICE("n1"), i, 210, 210);
+    late_replies_note_stray(&l, SLICE("n1"), i, SLICE("{}"), 210);
   }
   assert_int_equal(l.count, LATE_REPLIES_LINES);
   assert_int_equal(l.lines[LATE_REPLIES_LINES - 1].count, 1);

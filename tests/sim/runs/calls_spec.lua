@@ -1,5 +1,5 @@
--- Late replies, nodes that answer no client and ignored failures of a cas are named, but only where
--- the run proves them. tests/sim/screens has the screens.
+-- Late replies, nodes that answer no client and ignored failures of a cas are named, as the run has
+-- shown them. tests/sim/screens has the screens.
 
 local accounts = require "sim.show.account"
 local bench = dofile("tests/helpers/bench.lua")
@@ -53,10 +53,16 @@ describe("a call that times out", function()
     assert.equal("", (time_outs(CALL:format(0.1), "--loss 100%")))
   end)
 
-  it("is not named if a fault has delayed the reply", function()
-    local text, run = time_outs(CALL:format(0.1), "--faults pause:n1@1-3")
-    assert.is_not_nil(run.world:late_replies()[1])
-    assert.equal("", text)
+  it("is named if a fault has delayed the reply", function()
+    assert.matches("^Some calls at ", (time_outs(CALL:format(0.1), "--faults pause:n1@1-3")))
+  end)
+
+  it("is not named if the reply is itself a time-out error", function()
+    assert.equal("", (time_outs([[node.rpc(node.peers[1], { type = "relay" }, 0.1) end)
+      node.on("relay", function(msg)
+        do return node.rpc(msg.src, { type = "never" }, 0.1) end
+      end)
+      node.on("never", function(msg) node.sleep(100)]], "--latency 10")))
   end)
 
   it("is not named in a run that passes", function()
@@ -85,6 +91,13 @@ describe("a node whose handler returns nothing to clients", function()
     assert.equal("", no_reply("node.spawn(node.reply, msg, reply)"))
     assert.equal("", no_reply("package.loaded.has_run = package.loaded.has_run "
       .. "or node.reply(msg, reply) or true"))
+  end)
+
+  it("is not named if its replies come after the clients have given up", function()
+    assert.equal("", no_reply("node.after(6, function() node.reply(msg, reply) end)",
+      "--node-count 2 --time-limit 20"))
+    assert.equal("", no_reply("node.sleep(6) node.reply(msg, reply)",
+      "--node-count 2 --time-limit 20"))
   end)
 
   it("shares a row with a node that got no requests of some type", function()
@@ -150,22 +163,16 @@ describe("a cas that fails", function()
     end)
   end
 
-  it("is only a remark if an earlier cas of the request has succeeded", function()
-    local stored = 'kv.lin:update("other", function(n) return n + 1 end, 0) '
-    for role, statement in pairs({ cause = CAS, note = stored .. CAS }) do
-      local _, run = failed_cas(statement)
-      assert.equal(role, lists.find(accounts.of(run).items, function(item)
-        return item.rows[1] and item.rows[1].label == "Failed cas"
-      end).role)
-    end
+  it("follows the checker's evidence", function()
+    local _, run = failed_cas(CAS)
+    local account = accounts.of(run)
+    assert.same({ "symptom", "note" },
+      { accounts.lead(account).role, accounts.find(account, "failed cas").role })
   end)
 
-  it("is not named unless a write is missing", function()
-    local harmless = 'kv.lin:update("sum", function(n) return n + msg.body.delta end, 0) '
-      .. 'kv.lin:cas("sum", -1, -1)'
-    for wrong_by, mark in pairs({ [0] = "VALID", [1000] = "INVALID" }) do
-      local text, run = failed_cas(harmless, wrong_by)
-      assert.same({ "", mark, 1 }, { text, run.decision.mark, #run.ignored_cas })
-    end
+  it("is not named in a run that passes", function()
+    local text, run = failed_cas('kv.lin:update("sum", function(n) return n + msg.body.delta end, '
+      .. '0) kv.lin:cas("sum", -1, -1)')
+    assert.same({ "", "VALID", 1 }, { text, run.decision.mark, #run.ignored_cas })
   end)
 end)

@@ -111,7 +111,7 @@ end
 -- Lists the timers and tasks that were still waiting when the run ended. They are shown only if the
 -- run lost values or left requests unanswered, since they may explain that. Any other run gets
 -- only the handlers of clients' requests. A terminal shows those that could still deliver,
--- or that may have overwritten the values.
+-- or that may have overwritten the values, and all the script's own if replies came too late.
 ---@type sim.Observation
 local function waiting_tasks(judged)
   local run, rows = judged.run, {}
@@ -122,7 +122,7 @@ local function waiting_tasks(judged)
     local rest = i == PENDING and run.pending[i + 1]
       and (", and more at %s"):format(format.count(#run.pending - i, "line")) or ""
     local may_matter = could_deliver(of, run.wait)
-      or not of.is_library and lost_update.may_be_flush(run)
+      or not of.is_library and (run.late_replies or lost_update.may_be_flush(run))
     rows[i] = row(i == 1 and "Timers and tasks still waiting at the end" or "", "remark",
       pending.describe(of) .. rest, { about = "scripts", kind = "pending",
         depth = not may_matter and "full" or nil })

@@ -20,7 +20,6 @@ local lists = require "sim.base.lists"
 ---| "repeated error" # a failed operation or a problem that only quotes the script's error
 ---| "refused message" # a message without a handler, or without a field that its handler declares
 ---| "misread" # a script read a name or a field that does not exist
----| "time-outs" # calls gave up before their replies came, and the failure follows from that
 ---| "no reply" # a handler returned nothing for every request, and someone waited
 ---| "silence"
 ---| "cause"
@@ -51,6 +50,9 @@ local lists = require "sim.base.lists"
 ---| "dead tasks"
 ---| "unfinished" # handlers of clients' requests that still ran at the end
 ---| "pending"
+---| "failed cas" # handlers acknowledged writes although their last cas had failed
+---| "time-outs" # calls gave up before their replies came
+---| "mute nodes" # some nodes left their clients without a reply, and the history is wrong
 ---| "waited"
 ---| "remark"
 ---| "figure"
@@ -68,6 +70,8 @@ local lists = require "sim.base.lists"
 ---@field after_pass "warning"|"hint"|nil how `challenge` treats a warning of this topic in a run
 ---   that passes. A "warning" gives the challenge the mark "!", and a "hint" is only printed
 ---@field follows_story boolean? true if a story does not tell this topic, so it is shown after one
+---@field name string? what a screen calls the item if it has no room for it; default: its role
+---@field keeps_symptoms boolean? true for a cause that may have nothing to do with the symptoms
 ---@field is_vague boolean? true for a symptom that only says that an operation has failed
 ---@field is_incidental boolean? true if it never helps to explain a failure. A terminal then leaves
 ---   it to the report, and `challenge` and `watch` always do
@@ -87,9 +91,7 @@ local TOPICS = {
   { topic = "other script error", role = "cause", after_pass = "warning" },
   { topic = "refused message", role = "cause", after_pass = "warning" },
   { topic = "misread", role = "cause", after_pass = "hint" },
-  { topic = "time-outs", role = "cause", after_pass = "warning", follows_story = true,
-    explains = { "remedy", "waited" } },
-  { topic = "no reply", role = "cause", after_pass = "hint" },
+  { topic = "no reply", role = "cause", after_pass = "hint", keeps_symptoms = true },
   { topic = "reason", role = "cause", follows_story = true },
   { topic = "cause", role = "cause", after_pass = "warning", follows_story = true },
   { topic = "silence", role = "cause" },
@@ -111,7 +113,7 @@ local TOPICS = {
   { topic = "journal", role = "warning", is_incidental = true },
   { topic = "difference", role = "warning" },
   { topic = "stack", role = "warning" },
-  { topic = "condition", role = "warning", follows_story = true },
+  { topic = "condition", role = "warning", follows_story = true, name = "notes" },
   { topic = "leniency", role = "warning", after_pass = "hint" },
   { topic = "remedy", role = "remedy", follows_story = true },
   { topic = "output", role = "note" },
@@ -120,6 +122,9 @@ local TOPICS = {
   { topic = "dead tasks", role = "note" },
   { topic = "unfinished", role = "note", after_pass = "hint" },
   { topic = "pending", role = "note", follows_story = true },
+  { topic = "failed cas", role = "note", follows_story = true, name = "the failed cas" },
+  { topic = "time-outs", role = "note", follows_story = true, name = "the time-outs" },
+  { topic = "mute nodes", role = "note" },
   { topic = "waited", role = "note" },
   { topic = "remark", role = "note" },
   { topic = "figure", role = "figure", is_incidental = true },
@@ -177,7 +182,9 @@ end
 ---@param items sim.AccountItem[] arranged items
 ---@return string[] # the `symptom` of their items
 function order.other_symptoms(items)
-  if not lists.find(items, function(item) return item.role == "cause" end) then
+  if not lists.find(items, function(item)
+    return item.role == "cause" and not order.entry(item.topic).keeps_symptoms
+  end) then
     return {}
   end
   local symptoms = lists.filter(items, function(item)
