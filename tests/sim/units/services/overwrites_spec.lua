@@ -92,12 +92,17 @@ describe("the record of lost updates", function()
     assert.is_nil(is_tied(send("n0", "a", 7, 1), true))
   end)
 
+  it("ties a race to the failure if it has removed a field named like a missing value", function()
+    assert.is_true(blame("g-set", { lost = { 3 } }, { ["3"] = true }, { ["4"] = true }).is_tied)
+    assert.is_nil(blame("g-set", { lost = { 4 } }, { ["3"] = true }, { ["4"] = true }).is_tied)
+  end)
+
   it("blames the key whose lost increments a counter lacks", function()
     local function result(read, sum)
       return { errors = { { value = read } }, acceptable = { { sum, sum } } }
     end
     assert.same({ '"k"', true }, blamed("g-counter", result(5, 9), 4, 5))
-    assert.same({ '"sync"' }, blamed("g-counter", result(5, 10), 4, 5))
+    assert.same({ '"k"' }, blamed("g-counter", result(5, 10), 4, 5)) -- the example, but no cause
     assert.same({ '"sync"' }, blamed("g-counter", result(6, 9), 4, 5))
   end)
 
