@@ -174,7 +174,7 @@ describe("the judgement", function()
       node.on("read", function() share() return { type = "read_ok", value = set } end)]],
       "-w g-set --node-count 2 --time-limit 3 --rate 10 --faults partition:n0@1-3 --seed 1 --json")
     assert.matches("too late%. At 1.000 s, a partition .* the partition drops .* At 3.000 s, the "
-      .. 'partition heals%. .*At 13.000 s, n%d gets \\"all\\" about it', out)
+      .. 'partition heals%. .*At 13.000 s, n%d hears of it via \\"all\\"', out)
   end)
 
   describe("of a request that times out", function()
