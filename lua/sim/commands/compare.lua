@@ -320,12 +320,13 @@ function compare.main(opts)
   local unknown = why_unknown(result.rows, goal)
   goal.picks_winner = (opts.challenge or opts.bounds) ~= nil and not unknown
   judge(result)
+  local is_wide = opts.wide -- a pipe always gets what this option adds in a terminal
   if opts.json then
     io.stdout:write(results.encode(lists.map(result.rows, output.encode)), "\n")
   elseif opts.csv then
-    io.stdout:write(csv.text(result.rows, { is_wide = opts.wide }))
+    io.stdout:write(csv.text(result.rows, { is_wide = is_wide }))
   elseif style.is_terminal then
-    io.stdout:write(screen.text(result, style, opts.wide))
+    io.stdout:write(screen.text(result, style, is_wide))
   else
     io.stdout:write(piped.text(result, style))
   end
