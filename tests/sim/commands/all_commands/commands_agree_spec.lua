@@ -144,7 +144,7 @@ describe("one judge:", function()
     local grade, status = challenge("3e", path)
     assert.same({ 1, "defect" }, { status, grade[KEY].kind })
     local screen = sim("challenge 3e --seeds 1 skips.lua").out
-    assert.matches("n3 lacks 1 of .* shrink skips.lua", screen)
+    assert.matches("n3 lacks value 7.* shrink skips.lua", screen)
     assert.not_matches("too slow", screen)
     assert.not_matches("ever showed", screen)
   end)
