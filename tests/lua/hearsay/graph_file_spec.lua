@@ -166,18 +166,35 @@ describe("a file as users save it", function()
     assert.equal("a-b:2.5 b-c", (read("node neighbors\na b 2.5\nb c\n")))
   end)
 
-  for text, message in pairs({
-    ["node_neighbors\nn0_n1\nn1_none\n"] = "seems to mean that there is no neighbour",
-    ["source_target\nn0_n1\nn1_-\n"] = "seems to mean that there is no neighbour",
-    ["node_neighbors\nn0_n1_n2_20\nn1_n2_30\n"] = "is 20 a neighbour or a latency",
-    ["a-b_5\nb-c_5\nc-d_5\n"] = "one node, or a link with a latency",
+  for text, case in pairs({
+    ["node_neighbors\nn0_n1\nn1_none\n"] = { "n0-n1 n1-none", "there is no neighbour" },
+    ["source_target\nn0_n1\nn1_-\n"] = { "n0-n1 n1--", "there is no neighbour" },
+    ["Ann_Bob\nBob_Nan\nAnn_Cy\n"] = { "ann-bob bob-nan ann-cy", "is read as a node" },
+    ["node_neighbors\nn0_n1_n2_20\nn1_n2_30\n"] = { "n0-n1 n0-n2 n0-20 n1-n2 n1-30",
+      "20 is read as a neighbour" },
+    ["node_neighbours\nhub_a_1\na_hub_2\n"] = { "hub-a hub-1 a-hub a-2",
+      "1 is read as a neighbour" },
+    ["node_neighbours\na_b_123456789012\n"] = { "a-b a-123456789012", "is read as a neighbour" },
+    ["node_neighbours\na_b_20\nb_c_30\n"] = { "a-b:20 b-c:30", "20 is read as a latency" },
+    ["a-b_5\nb-c_5\nc-d_5\n"] = { "a-b-5 b-c-5 c-d-5", "one node, or a link with a latency" },
   }) do
-    it("is refused with its line: " .. text:gsub("%c", " "), function()
-      for _, saved in ipairs(variants(text, not text:find("^a"))) do
-        assert.matches("^line %d+: .*" .. message, select(2, parse(saved)) or saved)
+    it("is read with a warning that names the line: " .. text:gsub("%c", " "), function()
+      for _, saved in ipairs(variants(text, not text:find("^[aA]"))) do
+        assert.equal(case[1], read(saved):lower(), saved)
+        assert.matches("^line %d+: .*" .. case[2], parse(saved).warning or saved)
       end
     end)
   end
+
+  it("has latencies without a warning if its numbers cannot be neighbours", function()
+    for text, links in pairs({
+      ["n0,n1,20\nn1,n0,30\n"] = "n0-n1:20 n1-n0:30", ["a,b,1.5\nb,a,2\n"] = "a-b:1.5 b-a:2",
+      ["a,b,1\nb,a,2\na,c,3\n"] = "a-b:1 b-a:2 a-c:3",
+    }) do
+      assert.equal(links, (read("node,neighbours\n" .. text)))
+      assert.is_nil(parse("node,neighbours\n" .. text).warning)
+    end
+  end)
 
   it("may link names with dashes to numbers, if the file shows that they are nodes", function()
     for _, text in ipairs({ "source,target\nsw-1,1\nsw-2,2\n", "from,to\na-b,1\nb-c,2\n",
@@ -186,17 +203,24 @@ describe("a file as users save it", function()
     end
   end)
 
-  it("is refused with the line of a title that would be read as a link", function()
-    for _, title in ipairs({ "Table 1", "My ring" }) do
-      local texts = { "n0: n1\nn1: n2\n", "n0: n1 n2\nn1:\n" }
-      if title == "Table 1" then -- any other title above a header is skipped
-        lists.append(texts, variants("source_target\na_b\nb_c\n"))
-        lists.append(texts, variants("source_target_latency\na_b_5\nb_c_6\n"))
-      end
+  it("gets a warning with the line of a title that is read as a link", function()
+    for title, texts in pairs({
+      ["My ring"] = { "n0: n1\nn1: n2\n" }, -- above a header, such a title is skipped
+      ["Table 1"] = lists.append({ "n0: n1\nn1: n2\n" }, variants("source_target\na_b\nb_c\n")),
+    }) do
       for _, text in ipairs(texts) do
         assert.matches(('^line 2: "%s" seems to be a title'):format(title),
-          select(2, parse("\n" .. title .. "\n" .. text)) or text)
+          assert(parse("\n" .. title .. "\n" .. text)).warning or text)
       end
+    end
+    assert.equal("0-1 left-right 1-2", (read("0 1\nleft right\n1 2\n")))
+  end)
+
+  it("is refused with the line of a title if the other lines are not links", function()
+    local texts = variants("source_target_latency\na_b_5\nb_c_6\n")
+    for _, text in ipairs(lists.append(texts, { "n0: n1 n2\nn1:\n" })) do
+      assert.matches('^line 2: "Table 1" seems to be a title',
+        select(2, parse("\nTable 1\n" .. text)) or text)
     end
     assert.equal("0-start start-end end-1", (read("0 start\nstart end\nend 1\n")))
   end)

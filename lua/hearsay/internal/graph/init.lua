@@ -96,7 +96,8 @@ local function of_text(text, ids)
   local id_of = names.to_ids(names.of_file(found), ids)
   local function node_of(name, line)
     return id_of[name] or id_of[file.id_of(name)] or failure.raise(
-      ("line %d: %s (see --node-count and --nodes)"):format(line, checks.unknown(name, ids)))
+      ("line %d: %s (see --node-count and --nodes)%s"):format(line, checks.unknown(name, ids),
+        found.warning and "; " .. found.warning or ""))
   end
   for _, node in ipairs(found.nodes) do
     node_of(node.name, node.line)

@@ -1,6 +1,7 @@
 --- Reads a graph from a text file: an edge list, arrows, a matrix, an adjacency list, a table of
 --- neighbours, or JSON. The format is detected from the content, and notes tell the user how the
---- file was interpreted.
+--- file was interpreted. A line that can be read but may be a mistake gets a warning and no error,
+--- since a file that an earlier release has read must keep working.
 
 local adjacency = require "hearsay.internal.graph_file.adjacency"
 local arrows = require "hearsay.internal.graph_file.arrows"
@@ -58,6 +59,27 @@ local function refuse_others(text)
   end
 end
 
+---@param found sim.graph.File
+---@param warning string?
+local function add_warning(found, warning)
+  if warning then
+    found.warning = found.warning and found.warning .. "; " .. warning or warning
+  end
+end
+
+-- Reads the rows as an edge list. If they cannot be read, and the first one looks like a title,
+-- then the error names the title, since it has hidden the format of the other rows.
+---@param rows sim.graph.Row[]
+---@param header sim.graph.Header?
+---@return sim.graph.File
+local function read_links(rows, header)
+  local of_title = titles.doubt(rows)
+  local found, why = failure.catch(edge_list.read, rows, header)
+  found = failure.need(found, of_title or why)
+  add_warning(found, of_title)
+  return found
+end
+
 ---@param rows sim.graph.Row[]
 ---@param text string
 ---@param is_node fun(name: string): boolean
@@ -84,8 +106,7 @@ local function read(rows, text, is_node)
     return matrix.read(square)
   end
   matrix.refuse_near_miss(rows)
-  titles.refuse(rows)
-  return edge_list.read(rows, header)
+  return read_links(rows, header)
 end
 
 -- Returns a warning if two names differ only in case or in a final full stop, which suggests a
@@ -110,10 +131,7 @@ end
 ---@param found sim.graph.File
 ---@return sim.graph.File
 local function with_doubts(found)
-  local alike = alike_names(found.edges)
-  if alike then
-    found.warning = found.warning and found.warning .. "; " .. alike or alike
-  end
+  add_warning(found, alike_names(found.edges))
   return found
 end
 
@@ -146,7 +164,7 @@ function file.parse(content, is_node)
       rows_of.shown(found.nodes[1].name)))
   end
   failure.need(found.edges[1], NO_LINKS)
-  found.warning = misreads.check(found) or found.warning
+  add_warning(found, misreads.check(found))
   return with_doubts(found)
 end
 

@@ -32,55 +32,46 @@ local function why_no_name(name, is_node)
   return nil
 end
 
--- Raises a failure for a placeholder such as "none" in place of a neighbour. "NA" may also mean
--- North America, so it only gets a warning.
+-- Returns a warning about a placeholder such as "none" in place of a neighbour. It may also be a
+-- real name, as Nan is, so it is still read as a node.
 ---@param edges sim.graph.Edge[]
 ---@param has_line table<string, true> the names that begin a link or a row; these are real nodes,
 ---   even if they look like placeholders
 ---@return string? warning
 local function check_placeholders(edges, has_line)
-  local warning
   for _, edge in ipairs(edges) do
-    if not has_line[edge.to] and lists.contains(NO_NODE, edge.to:lower()) then
-      failure.raise(('line %d: "%s" seems to mean that there is no neighbour; delete it'):format(
-        edge.line, edge.to))
-    elseif not has_line[edge.to] and edge.to == "NA" then
-      warning = warning or ('line %d: "NA" is read as a node'):format(edge.line)
+    if not has_line[edge.to] and (edge.to == "NA" or lists.contains(NO_NODE, edge.to:lower())) then
+      return ('line %d: "%s" is read as a node. If it means that there is no neighbour, delete it')
+        :format(edge.line, edge.to)
     end
   end
-  return warning
+  return nil
 end
 
 -- Detects a link with a latency, such as "A-B 5", that was misread as the two nodes "A-B" and "5".
--- Real names such as us-east have dashes too, so normally this only returns a warning. It raises a
--- failure if the suspected links form a chain, as A-B and B-C do. If a name appears with two
--- different numbers, there is no warning: a link has only one latency, so that name must be a node.
+-- Real names such as us-east have dashes too, so this only returns a warning. If a name appears
+-- with two different numbers, there is no warning: a link has only one latency, so that name must
+-- be a node.
 ---@param edges sim.graph.Edge[]
 ---@param is_source table<string, true>
 ---@param is_target table<string, true>
 ---@return string? warning
 local function check_dashes(edges, is_source, is_target)
-  local first, lefts, rights, joins_up, number_of = nil, {}, {}, false, {}
+  local first, number_of = nil, {}
   for _, edge in ipairs(edges) do
-    local left, right = edge.from:gsub("–", "-"):match("^([^-]+)%-+([^-]+)$")
-    local may_be_link = left and latencies.number(edge.to) and not edge.latency
+    local has_dash = edge.from:gsub("–", "-"):find("^[^-]+%-+[^-]+$")
+    local may_be_link = has_dash and latencies.number(edge.to) and not edge.latency
     local is_used_as_node = is_target[edge.from] or is_source[edge.to]
     if may_be_link and not is_used_as_node then
       number_of[edge.from] = number_of[edge.from] or edge.to
       if number_of[edge.from] ~= edge.to then
         return nil
       end
-      first, joins_up = first or edge, joins_up or rights[left] or lefts[right]
-      lefts[left], rights[right] = true, true
+      first = first or edge
     end
   end
-  if not first then
-    return nil
-  end
-  local text = ('line %d: is "%s" one node, or a link with a latency? Write a link as "a b 20"')
+  return first and ('line %d: is "%s" one node, or a link with a latency? Write a link as "a b 20"')
     :format(first.line, rows_of.shown(first.from))
-  failure.need(not joins_up, text)
-  return text
 end
 
 --- Raises a failure for the first node name which shows that the file was misread, such as "n1,n2".

@@ -88,19 +88,76 @@ local function has_bare_latencies(rows, header, has_row)
   return has_latency and header.width == 2
 end
 
--- Raises a failure if a row has a number among neighbours with non-numeric names, since that number
--- is probably a latency.
+-- Whether the numbers in rows such as "a b 20" could also be neighbours. Such numbers are whole,
+-- they do not stand beside ids such as n1, and each node has only one row.
+---@param rows sim.graph.Row[]
+---@param header sim.graph.NeighbourHeader
+---@return boolean
+local function may_number_neighbours(rows, header)
+  local is_seen = {}
+  for i = header.row + 1, #rows do
+    local cells = rows[i].cells
+    local node, third = cells[header.node], cells[3]
+    if is_seen[node] or cells[2]:find("^n%d+$") or third and not third:find("^%d+$") then
+      return false
+    end
+    is_seen[node] = true
+  end
+  return true
+end
+
+-- Whether a link is listed at both of its ends, with a different latency at each.
+---@param edges sim.graph.Edge[] links that all begin at different nodes
+---@return boolean
+local function has_uneven_link(edges)
+  local edge_from = {}
+  for _, edge in ipairs(edges) do
+    local back = edge_from[edge.to]
+    if back and back.to == edge.from and back.latency ~= edge.latency then
+      return true
+    end
+    edge_from[edge.from] = edge
+  end
+  return false
+end
+
+-- Reads rows such as "a b 20" as links with latencies. If the numbers could also be neighbours, it
+-- adds a warning. It returns nil if they are more likely neighbours, because they are too large for
+-- latencies, or the two ends of a link would disagree about its latency.
+---@param rows sim.graph.Row[]
+---@param header sim.graph.NeighbourHeader
+---@return sim.graph.File?
+local function read_with_latencies(rows, header)
+  local columns = { from = header.node, to = header.neighbours[1], names = {},
+    first = header.row + 1 }
+  if not may_number_neighbours(rows, header) then
+    return edge_list.read(rows, columns)
+  end
+  local found = failure.catch(edge_list.read, rows, columns)
+  if not found or has_uneven_link(found.edges) then
+    return nil
+  end
+  local first = assert(lists.find(found.edges, function(edge) return edge.latency ~= nil end))
+  found.warning = ('line %d: %d is read as a latency. If it is a neighbour, write "a: b c d"')
+    :format(first.line, first.latency)
+  return found
+end
+
+-- Returns a warning if a row has a number among neighbours with non-numeric names, since that
+-- number may be a latency.
 ---@param names string[] the row's node and its neighbours
 ---@param line integer
 ---@param has_row table<string, true>
-local function refuse_latency(names, line, has_row)
+---@return string?
+local function doubt_of_row(names, line, has_row)
   for k = 3, #names do
     if latencies.number(names[k]) and not latencies.number(names[2])
       and not (has_row[names[k]] or has_row["n" .. names[k]]) then
-      failure.raise(('line %d: is %s a neighbour or a latency? Write one link on each line, as in '
-        .. '"a b 20"'):format(line, rows_of.shown(names[k])))
+      return ("line %d: %s is read as a neighbour. If it is a latency, write one link on each "
+        .. 'line, under the headings "source target latency"'):format(line, rows_of.shown(names[k]))
     end
   end
+  return nil
 end
 
 -- Returns a warning if a third column that we read as neighbours may really hold latencies. That is
@@ -135,10 +192,11 @@ function neighbour_table.read(rows)
   for i = header.row + 1, #rows do
     has_row[rows[i].cells[header.node] or ""] = true
   end
-  if has_bare_latencies(rows, header, has_row) then
-    return edge_list.read(rows, { from = header.node, to = header.neighbours[1], names = {},
-      first = header.row + 1 })
+  local links = has_bare_latencies(rows, header, has_row) and read_with_latencies(rows, header)
+  if links then
+    return links
   end
+  local warning = doubt_of_numbers(rows, header, has_row)
   for i = header.row + 1, #rows do
     local cells, line = rows[i].cells, rows[i].number
     local names = names_in(cells[header.node] or "", has_row)
@@ -149,7 +207,7 @@ function neighbour_table.read(rows)
         lists.append(names, names_in(cell, has_row))
       end
     end
-    refuse_latency(names, line, has_row)
+    warning = warning or doubt_of_row(names, line, has_row)
     table.insert(nodes, { name = names[1], line = line })
     for k = 2, #names do
       table.insert(edges, { from = names[1], to = names[k], line = line })
@@ -159,7 +217,7 @@ function neighbour_table.read(rows)
     and rows[header.row].cells[header.node]:lower() == "id" then
     return nil -- this is an edge list whose "id" column numbers the links
   end
-  return { nodes = nodes, edges = edges, warning = doubt_of_numbers(rows, header, has_row),
+  return { nodes = nodes, edges = edges, warning = warning,
     notes = { "read as a table of nodes and their neighbours" } }
 end
 

@@ -3,7 +3,6 @@
 --- follows.
 
 local edge_list = require "hearsay.internal.graph_file.edge_list"
-local failure = require "hearsay.internal.failure"
 local lists = require "hearsay.internal.lists"
 local rows_of = require "hearsay.internal.graph_file.rows"
 
@@ -39,18 +38,19 @@ local function begins_neighbours(rows, place)
   return true
 end
 
---- Raises a failure if the rows begin with a title.
+--- Returns a warning if the rows seem to begin with a title.
 ---@param rows sim.graph.Row[] rows that are about to be read as links, from the first one on
-function titles.refuse(rows)
+---@return string?
+function titles.doubt(rows)
   for place = 2, math.min(#rows, MAX_ROWS + 1) do
     local below = is_header(rows, place) and "is a header"
       or begins_neighbours(rows, place) and "begins a list of neighbours"
     if below then
-      failure.raise(('line %d: "%s" seems to be a title, since line %d %s; delete it, or put # in '
-        .. "front of it"):format(rows[1].number, rows_of.shown(rows[1].text), rows[place].number,
-        below))
+      return ('line %d: "%s" seems to be a title, since line %d %s; delete it, or put # in front '
+        .. "of it"):format(rows[1].number, rows_of.shown(rows[1].text), rows[place].number, below)
     end
   end
+  return nil
 end
 
 return titles
