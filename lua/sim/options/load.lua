@@ -19,6 +19,7 @@ local workloads = require "sim.workloads"
 local load = {}
 
 local HINT = 'expected a JSON list of [seconds, client, name, value], such as [[0.5,0,"read"]]'
+local NO_FILE = ', and not the name of a file. To pass a file, write --load "$(cat FILE)"'
 
 --- Parses the value of --load.
 ---@param text string
@@ -27,7 +28,7 @@ local HINT = 'expected a JSON list of [seconds, client, name, value], such as [[
 function load.parse(text)
   local list, requests = json.decode(text, false, true), {}
   if not json.is_array(list) then
-    return nil, HINT
+    return nil, text:find("^%s*[%[{]") and HINT or HINT .. NO_FILE
   end
   for i, item in ipairs(list) do
     if not json.is_array(item) or #item > 4 or type(item[1]) ~= "number" or item[1] < 0

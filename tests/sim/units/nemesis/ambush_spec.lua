@@ -111,4 +111,9 @@ describe("a scenario", function()
         select(2, parser.parse_run({ "x.lua", "--load", load })))
     end
   end)
+
+  it("is refused as the name of a file, with the way to pass that file", function()
+    assert.matches('not the name of a file. To pass a file, write --load "$(cat FILE)"',
+      select(2, parser.parse_run({ "x.lua", "--load", "load.json" })), 1, true)
+  end)
 end)
