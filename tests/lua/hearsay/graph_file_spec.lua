@@ -287,6 +287,9 @@ describe("another kind of file", function()
     ["%%MatrixMarket matrix\n3 3 2\n2 1 5\n"] = "Matrix Market", ['{"nodes": []}'] = "JSON",
     [",0,1,2\n0,0,1,\n1,1,0,\n7,1,1,\n"] = "a matrix",
     ["a,b,city\n0,5,a\n5,0,b\n"] = "a matrix with the names of its rows in column 3",
+    ["n0:\n  - n1\nn1:\n  - n0\n"] = "a list in block YAML, which is not read; write a node",
+    ["---\nedges: # all\n- source: a\n  target: b\n"] = "a list in block YAML, which is not read",
+    ["- [a, b]\n- [b, c]\n"] = "a list in block YAML",
     ["PK\3\4"] = "a workbook", ["Id,Label\n0,a\n"] = "a table of nodes",
     [",a,b,c\na,0,1,1\nb,1,0,1\nd,1,1,0\n"] = "a matrix, but no column is named as line 4 begins",
   }) do

@@ -59,6 +59,23 @@ local function refuse_others(text)
   end
 end
 
+-- Returns an error message if the rows have a list in YAML's block style, whose items begin with a
+-- dash. Other formats have such rows too, so call it only if reading them has gone wrong.
+---@param rows sim.graph.Row[]
+---@return string?
+local function why_yaml(rows)
+  for i, row in ipairs(rows) do
+    local above = i > 1 and rows[i - 1].text:gsub("%s#.*", "") or "---"
+    local begins_list = above:find(":%s*$") or above:find("^%-%-%-%s*$")
+    if begins_list and row.text:find("^%s*%- +%S") then
+      return ('line %d: it seems to be a list in block YAML, which is not read; write a node and '
+        .. 'its neighbours on one line, as in "a: [b, c]", or a link on each line, as in "a b"')
+        :format(row.number)
+    end
+  end
+  return nil
+end
+
 ---@param found sim.graph.File
 ---@param warning string?
 local function add_warning(found, warning)
@@ -158,7 +175,14 @@ function file.parse(content, is_node)
   refuse_others(text)
   local rows = rows_of.read(text)
   failure.need(rows[1], NO_LINKS)
-  local found = arrows.read(rows) or read(rows, text, is_node)
+  local found, why = failure.catch(function()
+    return arrows.read(rows) or read(rows, text, is_node)
+  end)
+  found = found or failure.raise(why_yaml(rows) or why)
+  if found.edges[1] and found.edges[1].from:find("^%- +%[") then -- "- [a, b]", split at its comma
+    local of_yaml = why_yaml(rows)
+    failure.need(not of_yaml, of_yaml)
+  end
   if not found.edges[1] and found.nodes[1] then
     failure.raise(('%s. Line %d has only the name "%s"'):format(NO_LINKS, found.nodes[1].line,
       rows_of.shown(found.nodes[1].name)))
