@@ -9,7 +9,7 @@ local escape = require "sim.base.escape"
 local lists = require "sim.base.lists"
 local sorted = require "hearsay.sorted"
 
-local kinds = {}
+local kinds = { MAX_NODES = 100000 } -- the maximum number of nodes in a simulated cluster
 
 --- A hint for a word that is not in a list: "did you mean X?", or "expected one of A, B, C".
 function kinds.suggest(word, list)

@@ -83,7 +83,7 @@ local function start_options(opts, types)
   local options = {
     args = opts.args[1] and opts.args,
     nodes = opts.nodes or opts.node_count
-      or opts.topology and graph.is_edge_list(opts.topology) and graph.nodes_in(opts.topology)
+      or opts.topology and graph.is_edge_list(opts.topology) and graph.cluster_nodes(opts.topology)
       or DEFAULT_NODES,
     topology = opts.topology or lists.contains(types, "topology") and "grid" or nil,
   }

@@ -45,7 +45,7 @@ local topology = {
   },
   operand = { name = "NAME" },
   options = {
-    { name = "node-count", takes = "N", parse = kinds.integer(1, 100000),
+    { name = "node-count", takes = "N", parse = kinds.integer(1, kinds.MAX_NODES),
       shown = "25, or those of an edge list", help = "Number of nodes, called n0, n1, .." },
     { name = "nodes", takes = "LIST", parse = node_ids.kind, shown = "n0, n1, ..",
       help = "Node ids" },
@@ -137,7 +137,9 @@ local function ids_of(opts)
   if not opts.node_count and opts.nodes then
     return opts.nodes
   elseif not opts.node_count and graph.is_edge_list(name) then
-    return graph.nodes_in(name)
+    local ids = graph.nodes_in(name)
+    local why = not opts.dot and graph.why_too_many(ids) -- --dot measures nothing
+    return failure.need(not why and ids, why)
   end
   return node_ids.numbered(opts.node_count or DEFAULT_NODES)
 end

@@ -73,7 +73,7 @@ local function as_asked(opts)
   local asked, unnamed = opts.asked, { nodes = false, ["node-count"] = false }
   if opts.has_nodes_of_file then
     return options.with_nodes(description.vary(opts.run, unnamed),
-      (failure.catch(graphs.nodes_in, opts.run.topology)))
+      graphs.cluster_nodes(opts.run.topology))
   elseif not asked or asked.nodes or asked["node-count"] or not opts.run.engine.is_script then
     return opts.run
   end

@@ -108,13 +108,13 @@ function declared.graph_count(world)
 end
 
 --- Returns the node ids in a script's graph table or graph file; nil if neither can be read.
+--- Raises a failure if the file has too many nodes.
 ---@param found sim.graph.Declared
 ---@return string[]?
 function declared.nodes(found)
   local file = found.files[1]
-  return found.nodes or file and failure.catch(function()
-    return graph.nodes_in(script_files.find(file.name, file.script, sources.read))
-  end)
+  local path = file and failure.catch(script_files.find, file.name, file.script, sources.read)
+  return found.nodes or path and graph.cluster_nodes(path)
 end
 
 ---@param builds {neighbours: sim.graph.Neighbours, warning: string?}[] one build for each node; if

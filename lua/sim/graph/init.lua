@@ -2,6 +2,7 @@
 -- @module sim.graph
 
 local checks = require "hearsay.internal.graph.checks"
+local failure = require "sim.base.failure"
 local figures = require "sim.graph.figures"
 local format = require "sim.base.format"
 local graphs = require "hearsay.internal.graph"
@@ -184,6 +185,27 @@ graph.why_apart = checks.why_apart
 ---@return string[]
 function graph.nodes_in(path)
   return graphs.nodes_in(path, graph.host())
+end
+
+--- Returns why the simulator cannot have all the nodes of a graph, or nil if it can.
+---@param ids string[]
+---@return string?
+function graph.why_too_many(ids)
+  return #ids > kinds.MAX_NODES and ("it has %s nodes, and the simulator's limit is %s")
+    :format(format.whole(#ids), format.whole(kinds.MAX_NODES)) or nil
+end
+
+--- Returns the nodes that a graph file gives to a cluster. Raises a failure that names the file if
+--- there are too many.
+---@param path string
+---@return string[]? # nil if the file is malformed, which is reported when the graph is built
+function graph.cluster_nodes(path)
+  local ids = failure.catch(graph.nodes_in, path)
+  local why = ids and graph.why_too_many(ids)
+  if why then
+    failure.raise(("%s: %s"):format(path, why), failure.BAD_OPTIONS)
+  end
+  return ids
 end
 
 --- Returns the option, --node-count or --nodes, that makes a run use the nodes of a graph. It is

@@ -37,8 +37,8 @@ function node_ids.kind(text)
     end
     seen[id] = true
   end
-  if #ids > 100000 then
-    return nil, "expected at most 100000 node ids"
+  if #ids > kinds.MAX_NODES then
+    return nil, ("expected at most %d node ids"):format(kinds.MAX_NODES)
   end
   return ids
 end

@@ -54,7 +54,7 @@ local RUN = {
   { name = "mix", takes = "NODES:PROGRAM", parse = mix.parse, format = mix.format, joined_by = ";",
     shown = "all nodes alike", help = "Give some nodes another program or other parameters: "
       .. "20%:freerider.lua, n1+n2:window=2. May be given several times" },
-  { name = "node-count", takes = "N", parse = kinds.integer(1, 100000),
+  { name = "node-count", takes = "N", parse = kinds.integer(1, kinds.MAX_NODES),
     help = "Number of nodes, called n0, n1, .. (in place of --nodes)" },
   { name = "nodes", takes = "LIST", parse = node_ids.kind,
     default = { "n1", "n2", "n3", "n4", "n5" }, shown = "n1,n2,n3,n4,n5", help = "Node ids" },

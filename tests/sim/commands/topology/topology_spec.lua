@@ -74,6 +74,9 @@ end]])
     ["unknown.txt"] = { "n1 n2\nn2 n9\n", "line 2: there is no node n9; the nodes are n1, n2" },
     ["apart.txt"] = { "n1 n2\nn2 n3\nn4 n5\n", "not connected: it has 2 parts, and no path leads "
       .. "from n1 to n4, n5" },
+    ["titled.txt"] = { "Table 1\nfrom to\na b\n", 'line 1: "Table 1" seems to be a title' },
+    ["none.txt"] = { "n0 n1\nn1 none\n", 'line 2: "none" is read as a node' },
+    ["client.txt"] = { "a c1\n", "client.txt: expected node ids other than c1" },
     ["bad.txt"] = { "n1 n2\nn3\n", "line 2: expected two nodes" },
     ["table.lua"] = { "return {}", "expected a file that returns function(ids, random)" },
     ["syntax.lua"] = { "return function(", "syntax.lua:1:" },
@@ -96,6 +99,21 @@ end]])
   it("is refused if it is not there, and a mistyped name gets a hint", function()
     assert.matches("--topology gone.txt: cannot read it", test("--topology gone.txt").err, 1, true)
     assert.matches("did you mean grid?", test("--topology gird").err, 1, true)
+  end)
+
+  it("is refused by its name if it has more nodes than the simulator's limit", function()
+    local lines = {}
+    for i = 0, 100000, 2 do
+      lines[#lines + 1] = ("n%d n%d\n"):format(i, i + 1)
+    end
+    local path, script = file("big.txt", table.concat(lines)), "challenges/broadcast_3b.lua"
+    for _, words in ipairs({ "topology " .. path, ("test %s --topology %s"):format(script, path),
+      ("test %s topology=%s"):format(script, path) }) do
+      local ran = sh:run("./sim " .. words)
+      assert.equal(254, ran.status)
+      assert.matches("big.txt: it has 100,002 nodes, and the simulator's limit is 100,000",
+        ran.err:gsub("%s+", " "), 1, true)
+    end
   end)
 
   describe("in ./sim topology", function()
