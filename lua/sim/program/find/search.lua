@@ -161,11 +161,11 @@ function search.programs(folder)
   return origins.prefer_sources(found)
 end
 
---- Returns a candidate for a command installed in a project's environment, such as .venv/bin.
---- search.programs does not look there.
+--- Returns a candidate for a program that search.programs misses, such as a command in .venv/bin,
+--- or a Lua script whose name says nothing.
 ---@param path string
 ---@return sim.Candidate
-function search.installed(path)
+function search.named(path)
   return candidate(path, tree.name(path), SOURCE)
 end
 

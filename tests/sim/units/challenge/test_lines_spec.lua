@@ -85,6 +85,19 @@ describe("a maelstrom test line", function()
     end)
   end
 
+  for _, bin in ipairs({ '"./node mine.lua"', "./node --node-count 1 -- mine.lua",
+    "'hearsay node --max-memory 1G ./mine.lua'", "/usr/bin/hearsay -- node mine.lua" }) do
+    it("is about the script, and not its host, with --bin " .. bin, function()
+      assert.same({ ["mine.lua"] = "1" },
+        read({ ["node/main.go"] = GO, ["mine.lua"] = "", README = LINE .. bin }))
+    end)
+  end
+
+  it("is not about a host whose script is missing", function()
+    assert.same({ ["echo.lua"] = "1" }, read({ ["node/main.go"] = GO, ["echo.lua"] = "",
+      README = LINE .. "./node -- echo.lua\nmaelstrom test -w kafka --bin ./node -- gone.lua" }))
+  end)
+
   it("keeps a variable that has no end, or that only a command could give", function()
     for _, value in ipairs({ "$(NODE)$(NODE)$(NODE)$(NODE)$(NODE)", "$(shell ls)" }) do
       assert.same({ echo = "1, a guess" }, read({ ["echo/main.go"] = GO, ["new/main.go"] = GO,
