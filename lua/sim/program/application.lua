@@ -31,7 +31,7 @@ function application.files(file)
       table.insert(paths, folder .. name)
     end
   end
-  lists.append(paths, lists.filter(tree.files(folder), function(path)
+  lists.append(paths, lists.filter(tree.files(folder, nil, nil, true), function(path)
     local extension = tree.extension(path)
     return languages.interpreter(extension) or lists.contains(EXTENSIONS, extension)
   end))

@@ -26,9 +26,8 @@ local function of_command(words)
       table.insert(paths, word)
     end
     if is_code and system.is_file(word) then
-      lists.append(paths, lists.filter(tree.files(tree.parent(word), DEPTH), function(path)
-        return tree.extension(path) == extension
-      end))
+      lists.append(paths, lists.filter(tree.files(tree.parent(word), DEPTH, nil, true),
+        function(path) return tree.extension(path) == extension end))
     end
   end
   return paths

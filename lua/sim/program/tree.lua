@@ -71,12 +71,14 @@ end
 ---@param folder string
 ---@param depth integer? how many levels to search; 1 excludes all subfolders
 ---@param tests string? extra tests for `find`, such as "-perm -100"
+---@param follows_links boolean? also look into linked folders, which may list a file twice
 ---@return string[]
-function tree.files(folder, depth, tests)
+function tree.files(folder, depth, tests, follows_links)
   local skipped = lists.map(SKIPPED, function(name) return "-name " .. kinds.quote(name) end)
-  local text = system.run(("cd -- %s && find . -maxdepth %d -type d \\( %s -o -path ./store "
+  local text = system.run(("cd -- %s && find %s . -maxdepth %d -type d \\( %s -o -path ./store "
     .. "-o -path '*/maelstrom/demo' \\) -prune -o ! -type d %s %s 2>/dev/null; true"):format(
-    kinds.quote(folder), depth or DEPTH, table.concat(skipped, " -o "), tests or "", PRINT_REGULAR))
+    kinds.quote(folder), follows_links and "-L" or "", depth or DEPTH,
+    table.concat(skipped, " -o "), tests or "", PRINT_REGULAR))
   local prefix = folder:gsub("/+$", "")
   local files = lists.map(lists.matches(text or "", "%.(/[^\0]+)\0"), function(path)
     return prefix .. path

@@ -23,7 +23,7 @@ end
 ---@param extensions string[]
 ---@return string?
 local function newer_below(path, folder, extensions)
-  return lists.find(projects.files(folder, "-newer " .. tree.words(folder, { path })),
+  return lists.find(projects.files(folder, "-newer " .. tree.words(folder, { path }), true),
     function(file)
       return lists.contains(extensions, tree.extension(file)) and not file:find("_test%.go$")
     end)
@@ -47,11 +47,11 @@ end
 ---@return string?
 local function newer_by_symbols(path, top)
   local bytes, beside = system.read(path) or "", tree.parent(path)
-  return lists.find(projects.files(top, "-name '*.[ch]' -newer " .. tree.words(top, { path })),
-    function(file)
-      local name = tree.name(tree.stem(file)) .. ".c"
-      return bytes:find("\0" .. name .. "\0", 1, true) and not system.exists(beside .. "/" .. name)
-    end)
+  local newer = projects.files(top, "-name '*.[ch]' -newer " .. tree.words(top, { path }), true)
+  return lists.find(newer, function(file)
+    local name = tree.name(tree.stem(file)) .. ".c"
+    return bytes:find("\0" .. name .. "\0", 1, true) and not system.exists(beside .. "/" .. name)
+  end)
 end
 
 -- Returns the sources that the compiler recorded for a binary. Returns nil if there is no record,

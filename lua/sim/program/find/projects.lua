@@ -40,9 +40,10 @@ end
 --- Lists the user's own files below a folder.
 ---@param root string
 ---@param tests string? extra tests for `find`, such as "-perm -100"
+---@param follows_links boolean? see tree.files
 ---@return string[]
-function projects.files(root, tests)
-  local files = lists.filter(tree.files(root .. "/", nil, tests), function(file)
+function projects.files(root, tests, follows_links)
+  local files = lists.filter(tree.files(root .. "/", nil, tests, follows_links), function(file)
     return not has_any(file:sub(#root + 1), FOREIGN, "/%s/")
   end)
   return maelstrom_copies.without(root, files)
@@ -155,9 +156,9 @@ function projects.newer_source(project)
   local tests = lists.map(project.programs, function(path)
     return "-newer " .. tree.words(project.folder, { path })
   end)
-  return lists.filter(projects.files(project.folder, table.concat(tests, " ")), function(file)
+  return lists.find(projects.files(project.folder, table.concat(tests, " "), true), function(file)
     return lists.contains(project.tool.sources, tree.extension(file)) and not file:find("%.d%.ts$")
-  end)[1]
+  end)
 end
 
 --- Returns the shell command that builds a project from the current folder.

@@ -92,6 +92,21 @@ describe("a project in another language", function()
       write("age/c", { ["echo/echo.c"] = "", ["echo/shared.h"] = "" })
       assert.is_true(is_old_after("c/echo/echo", "c/echo/shared.h"))
     end)
+
+    it("also in a linked folder, and beside a link that makes a loop", function()
+      write("age", { ["shared/node.c"] = "int node;\n", ["shared/node.go"] = "package p\n",
+        ["by_symbols/.git/HEAD"] = "", ["by_symbols/echo/main.c"] = EXITS:format(0),
+        ["by_make/Makefile"] = "", ["by_make/main.c"] = EXITS:format(0),
+        ["by_manifest/go.mod"] = "", ["by_manifest/echo"] = "\x7fELF" })
+      run("cd age && cc -o by_symbols/echo/echo by_symbols/echo/main.c shared/node.c "
+        .. "&& cc -o by_make/echo by_make/main.c "
+        .. "&& for p in by_*; do ln -s ../shared $p/lib && ln -s . $p/loop; done")
+      for binary, source in pairs({ ["by_symbols/echo/echo"] = "shared/node.c",
+        ["by_make/echo"] = "shared/node.c", ["by_manifest/echo"] = "shared/node.go" }) do
+        assert.is_true(is_old_after(binary, source), binary)
+        assert.is_false(is_old_after(binary, "shared/notes.txt"), binary)
+      end
+    end)
   end)
 
   it("is built if its binary is for a Mac, and could not run without the source", function()
