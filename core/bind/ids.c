@@ -1,5 +1,6 @@
 /*** Unique ids, without messages between nodes.
  *
+ *     local node = require "hearsay"
  *     local ids = require "hearsay.ids"
  *
  *     node.on("generate", function()

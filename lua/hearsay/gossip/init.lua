@@ -2,6 +2,7 @@
 --
 -- A script names its policy in a table, so you can try another by editing one line:
 --
+--     local node = require "hearsay"
 --     local gossip = require "hearsay.gossip"
 --     local spread = gossip.start { policy = "hub", window = 0.3 }
 --

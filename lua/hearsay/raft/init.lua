@@ -1,5 +1,6 @@
 --- Raft: a state that all nodes share, and that changes in the same order at each of them.
 --
+--     local node = require "hearsay"
 --     local raft = require "hearsay.raft"
 --
 --     local values = {} -- the state is saved as JSON, so its keys are strings
@@ -35,6 +36,7 @@
 -- `group:time()`, and can schedule an operation for later with `group:schedule`. This example
 -- releases a lock unless its owner renews it within 10 s:
 --
+--     local node = require "hearsay"
 --     local raft = require "hearsay.raft"
 --
 --     local owners = {} -- by the name of a lock

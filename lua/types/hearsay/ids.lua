@@ -3,6 +3,7 @@
 
 ---Unique ids, without messages between nodes.
 ---
+---    local node = require "hearsay"
 ---    local ids = require "hearsay.ids"
 ---
 ---    node.on("generate", function()

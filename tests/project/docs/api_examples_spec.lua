@@ -47,6 +47,20 @@ local function requires(text)
   return table.concat(lines, "\n")
 end
 
+-- An example that requires a module and has a handler looks complete, so readers copy it as it is.
+local function is_whole_script(text)
+  return text:find('require "hearsay') and text:find("node%.on%(")
+end
+
+-- Starting a script does not show a module that only its handlers lack.
+local function missing_requires(text)
+  local missing = {}
+  for name in requires(text):gmatch("local ([%w_]+)") do
+    missing[#missing + 1] = not text:find("local " .. name .. " =", 1, true) and name or nil
+  end
+  return missing
+end
+
 -- Turns `total:value() -- 3` into an assertion. Only the first life checks it.
 local function with_assertions(text)
   return (text:gsub("([^\n]-)([%w_.:]+%b()) +%-%- ([^\n]*)", function(start, call, comment)
@@ -171,6 +185,10 @@ describe("the reference", function()
         end
         assert(case.state or not has_any(module, STATEFUL), "it needs a case with `state`")
         run_in_nodes(example.text, case)
+        if is_whole_script(example.text) then
+          testing.start(sh:write("printed.lua", example.text), { nodes = 3, strict = true }):run(1)
+          assert.same({}, missing_requires(example.text))
+        end
       end)
     end
   end
