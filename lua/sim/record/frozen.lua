@@ -23,7 +23,7 @@ end
 local function view_of(op)
   local meta, kept = { __index = op, __newindex = refuse, __pairs = fields_of }, getmetatable(op)
   if kept then -- see sim.base.reads
-    meta.count, meta.shared = kept.count, kept.shared
+    meta.count, meta.shared, meta.text = kept.count, kept.shared, kept.text
   end
   return setmetatable({}, meta)
 end

@@ -38,6 +38,68 @@ local function make(seed, is_shared)
   return h.ops
 end
 
+-- Shuffles the results of the reads, and then gives them to `keep` in the order in which they ended.
+local function shuffled(seed, keep)
+  local random, ops = randoms.stream(seed, "order"), make(seed, false)
+  local done = {}
+  for _, op in ipairs(ops) do
+    if op.f == "read" and op.outcome == "ok" then
+      for i = #op.result, 2, -1 do
+        local other = random:upto(i)
+        op.result[i], op.result[other] = op.result[other], op.result[i]
+      end
+      table.insert(done, op)
+    end
+  end
+  table.sort(done, function(a, b) return a.complete_index < b.complete_index end)
+  for _, op in ipairs(done) do
+    keep(op)
+  end
+  return ops
+end
+
+describe("long reads that list their values in any order", function()
+  local LONG = reads.LONG
+  setup(function() reads.LONG = 3 end)
+  teardown(function() reads.LONG = LONG end)
+
+  it("get the verdict and the stored text of plain lists", function()
+    for seed = 1, 30 do
+      local plain, kept = shuffled(seed, function() end), shuffled(seed, reads.keeper())
+      assert.same({ set_full.check(plain) }, { set_full.check(kept) }, "seed " .. seed)
+      local text_of = read_texts.new()
+      for i, op in ipairs(plain) do
+        assert.equal(op.result and op.result[1] and json.encode(op.result), text_of(kept[i]))
+      end
+    end
+  end)
+
+  it("are not decoded again for the checker or the store", function()
+    local h, keep, shown = history.new(), reads.keeper(), {}
+    for i = 1, 20 do
+      h:did(10 * i, "n0", "add", i)
+      table.insert(shown, 1, i)
+      keep(h:did(10 * i + 5, "n0", "read", nil, table.move(shown, 1, i, 1, {})))
+    end
+    local decode, text_of = spy.on(json, "decode"), read_texts.new()
+    finally(function() decode:revert() end)
+    assert.is_true(set_full.check(h.ops)["valid?"])
+    assert.equal(json.encode(shown), text_of(h.ops[#h.ops]))
+    assert.spy(decode).called(0)
+  end)
+
+  it("share no list if they lack or repeat a value, or have a float", function()
+    for _, text in ipairs({ "[5,3,2,1]", "[3,2,4]", "[4,3,3,1]", "[4,3,2,1.0]", "[5,5,4,3,2,1]" }) do
+      local keep, op = reads.keeper(), nil
+      for _, result in ipairs({ "[1,2,3]", "[2,1,3]", "[4,3,2,1]", text }) do
+        op = { f = "read", outcome = "ok", node = "n0", result = json.decode(result) }
+        keep(op)
+      end
+      assert.equal(text, json.encode((reads.values(op))))
+    end
+  end)
+end)
+
 describe("reads that share a list", function()
   it("get the verdict of separate lists", function()
     local seen = {}
