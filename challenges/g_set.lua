@@ -34,5 +34,5 @@ node.on("add", { element = "any" }, function(msg)
 end)
 
 node.on("read", function()
-  return { type = "read_ok", value = set:value() }
+  return { type = "read_ok", value = set.elements } -- a seen-set is encoded as a list, quickly
 end)
