@@ -7,6 +7,9 @@ local pager = {}
 
 -- With R, less shows colours. It keeps the user's other options; FX are git's defaults too.
 local FOR_LESS = 'LESS="-R ${LESS-FX}" LESSCHARSET="${LESSCHARSET-utf-8}" '
+-- If the pager is missing or ends early, the shell reads the rest of the text. Otherwise SIGPIPE
+-- would end our process while it writes.
+local READ_TO_END = "(%s\n); status=$?; cat >/dev/null; exit $status"
 local CANNOT_RUN = { [126] = true, [127] = true } -- exit statuses of the shell
 
 ---@param text string
@@ -29,11 +32,11 @@ function pager.show(text)
   else -- another pager may show colours as text
     text = text:gsub("\27%[[%d;]*m", "")
   end
-  local pipe = io.popen(command, "w")
+  local pipe = io.popen(READ_TO_END:format(command), "w")
   if not pipe then
     return false
   end
-  pipe:write(text) -- fails if the reader leaves early
+  pipe:write(text)
   local _, how, status = pipe:close()
   return not (how == "exit" and CANNOT_RUN[status])
 end

@@ -127,6 +127,11 @@ describe("in a terminal", function()
       assert.matches("^A node", (run(PATH, "./sim help lua | cat")))
       assert.matches("A node and its C objects.*Profiling", (run("PAGER=./gone", "./sim help lua")))
     end)
+
+    it("survives a missing pager, even if it is longer than a pipe's buffer", function()
+      local script = sh:write("long.lua", 'print(require("cli.pager").show(("a\\n"):rep(1000000)))')
+      assert.matches("false\r\n$", (run("PAGER=./gone", "./node --lua " .. script)))
+    end)
   end)
 
   it("the demo fits one screen, with the limits, the partitions and what to type next", function()
