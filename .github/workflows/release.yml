@@ -37,7 +37,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - name: Install what the tests need
-        run: scripts/deps --commands macOS test live | sh -ex
+        run: sh -exc "$(scripts/deps --commands macOS test live)" # brew would read a pipe
       - run: make test test-slow
       - run: make dist
       - uses: actions/upload-artifact@v7

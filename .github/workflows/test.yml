@@ -41,5 +41,5 @@ jobs:
       - uses: actions/checkout@v7
       - run: make demo
       - name: Install what the tests need
-        run: scripts/deps --commands macOS test | sh -ex
+        run: sh -exc "$(scripts/deps --commands macOS test)" # brew would read a pipe
       - run: make test

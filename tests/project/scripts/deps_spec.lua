@@ -9,9 +9,11 @@ local MANAGER = [[
 #!/bin/sh
 put() { for file; do mkdir -p "usr/${file%/*}" && : >"usr/$file" && chmod +x "usr/$file"; done; }
 lua=share/lua/5.4 c=lib/lua/5.4
+[ "${0##*/}" != brew ] || while read -r _; do :; done # Homebrew can read its input
 for word; do
   case ${0##*/}:$word in
   *:install | *:--* | brew:lua@5.4 | dnf:lua-devel) ;;
+  brew:cnats | brew:nats-server) ;;
   brew:luarocks | dnf:luarocks) cp "$0" usr/bin/luarocks ;;
   brew:cmocka | dnf:libcmocka-devel) put include/cmocka.h lib/libcmocka.a ;;
   brew:coreutils | dnf:coreutils) put bin/timeout ;;
@@ -65,6 +67,17 @@ describe("the advice of scripts/deps", function()
       assert.equal(advice, run("scripts/deps --commands " .. system .. " test lint").out)
       assert.same({ out = "", err = "", status = 0 }, run("set -e\n" .. advice))
       assert.same({ out = "", err = "", status = 0 }, run("scripts/deps build test lint"))
+    end)
+  end
+end)
+
+describe("a job for macOS", function()
+  for _, name in ipairs({ "release", "test" }) do
+    it("of " .. name .. ".yml installs the Lua packages too", function()
+      local run = bare_system(shell.open(finally))
+      local workflow = shell.read(".github/workflows/" .. name .. ".yml")
+      run(workflow:match("run: ([^\n]*deps %-%-commands macOS[^\n]*)"))
+      assert.same({ out = "", err = "", status = 0 }, run("scripts/deps test"))
     end)
   end
 end)
