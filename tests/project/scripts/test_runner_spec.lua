@@ -23,6 +23,17 @@ describe("scripts/test", function()
     assert.equal("results\n", sh:run("ls -d results*", { cwd = sh.folder }).out)
   end)
 
+  it("leaves no process of a test behind", function()
+    if shell.output("uname") ~= "Linux" then
+      return pending("needs /proc")
+    end
+    sh:write("leaves", "#!/bin/sh\ntrap '' TERM\nexec 3>" .. sh:path("lock") .. "; flock 3\n"
+      .. "setsid sleep 600 &\necho 1..1; echo ok 1 - a\n")
+    sh:run("chmod +x leaves", { cwd = sh.folder })
+    assert.equal(0, sh:run(command_for("leaves")).status)
+    assert.equal(0, sh:run("flock --timeout 30 lock true", { cwd = sh.folder }).status)
+  end)
+
   it("shows a failed C assertion in one line", function()
     sh:write("asserts", "#!/bin/sh\nprintf '1..2\\nok 1 - a\\nnot ok 2 - b\\n# f() is 0, expected 1"
       .. "\\n# t.c:12: error: Failure!\\n# not ok - tests\\n'\n")
