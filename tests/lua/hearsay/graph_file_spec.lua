@@ -186,6 +186,10 @@ describe("a file as users save it", function()
     end)
   end
 
+  it("has neighbours if its lines cannot be links with latencies", function()
+    assert.equal("n0-n1 n1-2", (read("node,neighbours\nn0,n1\nn1,,2\n")))
+  end)
+
   it("has latencies without a warning if its numbers cannot be neighbours", function()
     for text, links in pairs({
       ["n0,n1,20\nn1,n0,30\n"] = "n0-n1:20 n1-n0:30", ["a,b,1.5\nb,a,2\n"] = "a-b:1.5 b-a:2",

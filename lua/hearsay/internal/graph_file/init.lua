@@ -178,7 +178,7 @@ function file.parse(content, is_node)
   local found, why = failure.catch(function()
     return arrows.read(rows) or read(rows, text, is_node)
   end)
-  found = found or failure.raise(why_yaml(rows) or why)
+  found = failure.need(found, why and (why_yaml(rows) or why))
   if found.edges[1] and found.edges[1].from:find("^%- +%[") then -- "- [a, b]", split at its comma
     local of_yaml = why_yaml(rows)
     failure.need(not of_yaml, of_yaml)

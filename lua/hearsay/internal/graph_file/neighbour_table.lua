@@ -122,19 +122,17 @@ local function has_uneven_link(edges)
 end
 
 -- Reads rows such as "a b 20" as links with latencies. If the numbers could also be neighbours, it
--- adds a warning. It returns nil if they are more likely neighbours, because they are too large for
--- latencies, or the two ends of a link would disagree about its latency.
+-- adds a warning. It returns nil if they are more likely neighbours, because the rows are not valid
+-- links, or the two ends of a link would disagree about its latency.
 ---@param rows sim.graph.Row[]
 ---@param header sim.graph.NeighbourHeader
 ---@return sim.graph.File?
 local function read_with_latencies(rows, header)
-  local columns = { from = header.node, to = header.neighbours[1], names = {},
-    first = header.row + 1 }
-  if not may_number_neighbours(rows, header) then
-    return edge_list.read(rows, columns)
-  end
-  local found = failure.catch(edge_list.read, rows, columns)
-  if not found or has_uneven_link(found.edges) then
+  local found = failure.catch(edge_list.read, rows,
+    { from = header.node, to = header.neighbours[1], names = {}, first = header.row + 1 })
+  if not (found and may_number_neighbours(rows, header)) then
+    return found
+  elseif has_uneven_link(found.edges) then
     return nil
   end
   local first = assert(lists.find(found.edges, function(edge) return edge.latency ~= nil end))
