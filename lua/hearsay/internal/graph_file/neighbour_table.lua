@@ -106,24 +106,9 @@ local function may_number_neighbours(rows, header)
   return true
 end
 
--- Whether a link is listed at both of its ends, with a different latency at each.
----@param edges sim.graph.Edge[] links that all begin at different nodes
----@return boolean
-local function has_uneven_link(edges)
-  local edge_from = {}
-  for _, edge in ipairs(edges) do
-    local back = edge_from[edge.to]
-    if back and back.to == edge.from and back.latency ~= edge.latency then
-      return true
-    end
-    edge_from[edge.from] = edge
-  end
-  return false
-end
-
 -- Reads rows such as "a b 20" as links with latencies. If the numbers could also be neighbours, it
--- adds a warning. It returns nil if they are more likely neighbours, because the rows are not valid
--- links, or the two ends of a link would disagree about its latency.
+-- adds a warning. It returns nil if the rows are not valid links, so that the numbers must be
+-- neighbours.
 ---@param rows sim.graph.Row[]
 ---@param header sim.graph.NeighbourHeader
 ---@return sim.graph.File?
@@ -132,8 +117,6 @@ local function read_with_latencies(rows, header)
     { from = header.node, to = header.neighbours[1], names = {}, first = header.row + 1 })
   if not (found and may_number_neighbours(rows, header)) then
     return found
-  elseif has_uneven_link(found.edges) then
-    return nil
   end
   local first = assert(lists.find(found.edges, function(edge) return edge.latency ~= nil end))
   found.warning = ('line %d: %d is read as a latency. If it is a neighbour, write "a: b c d"')
