@@ -127,28 +127,35 @@ local function add_details(page, compared, all, style)
   page:rule()
 end
 
--- Adds the gravest note, and the first note of each other kind if the screen has room for it. The
--- table already marks the other rows. An option without effect is always mentioned, since the
--- comparison is then not the one that the user has asked for.
+-- Adds the gravest note, and as many others as the screen has room for. The first note of each kind
+-- gets its room before the rest. An option without effect is always mentioned, since the comparison
+-- is then not the one that the user has asked for.
 ---@param page sim.ScreenPage
 ---@param all sim.compare.Note[]
 ---@param room integer the number of rows that are left
-local function add_first_notes(page, all, room)
+---@return integer failures # the number of failures among the added notes
+local function add_notes(page, all, room)
   local ignored = lists.find(all, function(note) return note.is_about_option end)
-  local firsts = lists.map(KINDS, function(kind)
-    return kind.sign == "!" and ignored
-      or lists.find(all, function(note) return note.sign == kind.sign end)
-  end)
-  local whole = 0
-  for i, note in ipairs(firsts) do
+  local firsts, by_gravity = {}, {}
+  for _, kind in ipairs(KINDS) do
+    local same = lists.filter(all, function(note) return note.sign == kind.sign end)
+    lists.append(firsts, { kind.sign == "!" and ignored or same[1] })
+    lists.append(by_gravity, same)
+  end
+  local chosen, whole, failures = {}, 0, 0
+  for i, note in ipairs(lists.distinct(lists.append(firsts, by_gravity))) do
     local is_cut = false
     local lines = page:lines_of(function(part) is_cut = add_note(part, note, NOTE_ROWS) end)
     if i == 1 or note == ignored or page:rows(lines) < room then
-      lists.append(page.lines, lines)
+      chosen[note], failures = lines, failures + (note.sign == "INVALID" and 1 or 0)
       whole, room = whole + (is_cut and 0 or 1), room - page:rows(lines)
     end
   end
+  for _, note in ipairs(by_gravity) do
+    lists.append(page.lines, chosen[note] or {})
+  end
   page:paragraph(whole < #all and "Add --wide to see all notes." or "", { color = "dim" })
+  return failures
 end
 
 -- Repeats the limits and the headings below a table whose start scrolls out of view.
@@ -191,16 +198,20 @@ function screen.text(compared, style, is_wide)
 
   local failed = lists.find(all, function(note) return note.sign == "INVALID" end)
   local failure = failed and (failed.row.plain.stats.failure or failed.row.faulty.stats.failure)
-  local step = page:lines_of(function(part)
-    if failure then
-      part:line()
-      item_lines.step(part, next_step.recorded("To repeat this failure", failure.command))
-    end
-  end)
+  local function step_for(which)
+    return page:lines_of(function(part)
+      if failure then
+        part:line()
+        item_lines.step(part, next_step.recorded("To repeat " .. which, failure.command))
+      end
+    end)
+  end
+  local step = step_for("the first failure")
   if all[1] then
     page:line()
-    add_first_notes(page, is_wide and { failed or all[1] } or all,
+    local failures = add_notes(page, is_wide and { failed or all[1] } or all,
       pages.ROWS - page:rows(page.lines) - page:rows(step))
+    step = failures > 1 and step or step_for("this failure")
   end
   lists.append(page.lines, step)
   if page:rows(page.lines) - above > pages.ROWS then

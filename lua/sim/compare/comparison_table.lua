@@ -18,6 +18,8 @@ local statistics = require "sim.compare.statistics"
 ---@field name string the name that `test` gives the figure
 ---@field limit string?
 ---@field is_needed boolean true for the cost, and for a figure that has a limit
+---@field is_important boolean true for the first columns, which matter more than long names and
+---   remarks: the needed ones, and those up to the latencies unless metrics come before these
 
 ---@class (exact) sim.compare.TableLine
 ---@field line sim.compare.Line
@@ -34,6 +36,10 @@ local statistics = require "sim.compare.statistics"
 ---@field sections {title: string, lines: sim.compare.TableLine[]}[]
 
 local comparison_table = {}
+
+local MIN_IMPORTANT = 3 -- this many columns are important, whatever their figures are
+local FRAGILE, FRAGILE_BRIEF = "fails in partitions", "can fail"
+local IS_LATENCY = { median = true, max = true }
 
 -- How a line misses the limit on a built-in figure, in the words of `test`.
 local MISSES = { messages = "too many messages", median = "too slow", max = "too slow",
@@ -101,6 +107,7 @@ local function columns_of(compared, lines)
     end)
     if not column then
       column = { figure = figure, extreme = extreme, is_needed = is_needed,
+        is_important = is_needed or #columns < MIN_IMPORTANT,
         name = format.clean(figure.title and figure.title:format(latency) or figure.about) }
       table.insert(columns, column)
     end
@@ -115,13 +122,24 @@ local function columns_of(compared, lines)
       column_for(figure, false)
     end
   end
+  for _, column in ipairs(columns) do
+    if not column.is_needed and (column.figure.measure or column.figure.name == "all-median") then
+      break
+    end
+    column.is_important = true
+  end
   return columns
 end
 
 ---@param line sim.compare.Line
 ---@param column sim.compare.TableColumn
+---@param header sim.compare.Header
 ---@return string
-local function cell_of(line, column)
+local function cell_of(line, column, header)
+  if IS_LATENCY[column.figure.name] and line.side.lacks_latency and challenges.has_latency(header)
+  then
+    return "-" -- the figure is a reply time, which is not what the heading names
+  end
   local value = limits.worst(line, column.figure, column.extreme)
   if value then
     return text_of(column.figure, value)
@@ -157,18 +175,21 @@ local function remark_of(line)
   if failed and (failed.valid ~= "valid" or failed.defect) then
     local word = failed.valid == "valid" and "WARNING" or failed.valid:upper()
     if failed == line.side and failed.valid ~= "valid" then
-      return word, word -- the figures of a wrong run mean little
+      shortfalls = {} -- the figures of a wrong run mean little
     end
-    table.insert(shortfalls, 1, failed == line.side and word or word .. " in partitions")
-    return table.concat(shortfalls, ", "), word
+    local words = { failed == line.side and word or word .. " in partitions",
+      line.fails_too and "INVALID in partitions" or line.is_fragile and FRAGILE or nil }
+    return table.concat(lists.append(words, shortfalls), ", "), line.fails_too and "INVALID" or word
   elseif missed then
     return table.concat(shortfalls, ", "), missed.is_floor and "too low" or "over limit"
-  elseif line.standing == "cheapest" then
-    return "cheapest", "cheapest"
-  elseif line.standing == "tied" then
-    return "tied for cheapest", "tied"
+  elseif line.standing == "cheapest" or line.standing == "tied" then
+    local remark = line.standing == "tied" and "tied for cheapest" or "cheapest"
+    if line.is_fragile then
+      return remark .. ", " .. FRAGILE, line.standing .. ", " .. FRAGILE_BRIEF
+    end
+    return remark, line.standing
   elseif failed or line.is_fragile then
-    return "fails in partitions", "can fail"
+    return FRAGILE, FRAGILE_BRIEF
   end
   return "", ""
 end
@@ -186,7 +207,9 @@ function comparison_table.of(compared)
       return { line = line, remark = remark, brief = #brief < #remark and brief or remark,
         name = has_choices and choices.names[line.row] or line.condition,
         labels = has_choices and choices.cells[line.row] or { line.condition },
-        cells = lists.map(columns, function(column) return cell_of(line, column) end) }
+        cells = lists.map(columns, function(column)
+          return cell_of(line, column, compared.header)
+        end) }
     end) }
   end
   local has_limits = lists.find(columns, function(column) return column.limit end)

@@ -1,6 +1,7 @@
 --- The rows of compare. A row has two sides: its runs without faults, and those under faults.
 
 local aggregate = require "sim.verdict.aggregate"
+local challenges = require "sim.options.challenges"
 local failure = require "sim.base.failure"
 local figures = require "sim.compare.figures"
 local format = require "sim.base.format"
@@ -20,6 +21,8 @@ local verdicts = require "sim.show.verdict"
 ---   `seed` as a field. Files from releases up to 0.4.0 lack it
 ---@field tried sim.Tried? the faults that were injected. Files from releases up to 0.4.0 lack it
 ---@field is_empty boolean? true if some seed had no successful operation
+---@field lacks_latency boolean? true if some seed has only the time of its replies, in place of a
+---   latency of the workload. Files for --merge do not store it
 ---@field worst table<string, number> the worst value of each figure, by name. A detail, or a
 ---   figure about how values spread, is missing if any seed lacks it, as when values never reached
 ---   all nodes
@@ -101,6 +104,7 @@ local function add_sides(a, b)
   end
   return { valid = VERDICTS[aggregate.all({ VALIDITIES[a.valid], VALIDITIES[b.valid] })],
     defect = a.defect or b.defect, is_empty = a.is_empty or b.is_empty, worst = worst,
+    lacks_latency = a.lacks_latency or b.lacks_latency,
     [verdicts.KEY] = worse_of(a[verdicts.KEY], b[verdicts.KEY]),
     tried = add_tried(a.tried, b.tried),
     graph = a.graph and b.graph and common_graph(a.graph, b.graph),
@@ -126,7 +130,7 @@ function rows.add_run(row, side, outcome, cost)
   local stats = statistics.of(outcome, of_run.is_empty and {} or values)
   row[side] = add_sides(row[side], { valid = VERDICTS[verdict.valid], defect = of_run.defect,
     [verdicts.KEY] = verdict, tried = tried_once,
-    is_empty = of_run.is_empty, worst = values,
+    is_empty = of_run.is_empty, worst = values, lacks_latency = not challenges.has_latency(of_run),
     graph = spread and (spread.graph and spread.graph.name or "none"),
     stats = stats, by_seed = paired.of(outcome.seed, stats, cost) })
 end

@@ -23,6 +23,8 @@ local sorted = require "hearsay.sorted"
 ---@field missed sim.compare.Bound[]
 ---@field failed sim.compare.Side? the runs whose verdict keeps the choice from winning
 ---@field is_fragile boolean? true if it fails under the default partitions, which do not count
+---@field fails_too boolean? true if its own runs are only doubtful, and it is invalid under the
+---   default partitions, which count
 
 ---@class sim.compare.Group the choices under one condition
 ---@field title string such as "with 5% loss"; empty if there is only one condition
@@ -54,15 +56,16 @@ end
 local function line_of(row, side, title, goal)
   local line = { row = row, side = side, sides = { side }, condition = title }
   line.missed = missed_by(line, goal)
-  if limits.why_out(side, goal) then
-    line.failed = side
-  elseif not goal.names_faults and limits.why_out(row.faulty, goal) then
+  line.failed = limits.why_out(side, goal) and side or nil
+  local is_invalid = line.failed and side.valid == "INVALID"
+  if not (is_invalid or goal.names_faults) and limits.why_out(row.faulty, goal) then
     if goal.needs_faults or not goal.picks_winner then
-      line.failed = row.faulty
+      line.fails_too = line.failed and row.faulty.valid == "INVALID"
+      line.failed = line.failed or row.faulty
     else
       line.is_fragile = row.faulty.valid == "INVALID" and not goal.shows_faults
     end
-  elseif not goal.names_faults and goal.picks_winner and not line.missed[1]
+  elseif not (line.failed or goal.names_faults) and goal.picks_winner and not line.missed[1]
     and limits.missed_bounds(limits.entry_of(row, goal), goal.bounds)[1] then
     line.failed = row.faulty -- under a challenge's faults, it misses nodes or a limit on a metric
   end

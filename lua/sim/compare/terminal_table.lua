@@ -1,13 +1,18 @@
 --- Fits the table of a comparison (sim.compare.comparison_table) into a terminal.
 ---
---- A line should have its name, the cost, the figures with limits and its remark side by side. If
---- they do not fit, the headings get more rows, then the remarks get their short forms, and then
---- long names move to rows of their own. The other figures get the room that is left.
+--- A line should have its name, its important figures and its remark side by side. If they do not
+--- fit, the headings get more rows, then the remarks get their short forms, and then long names
+--- move to rows of their own. Only then are important figures left out. The other figures get the
+--- room that is left.
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 
----@alias sim.compare.Candidate {name: string, limit: string?, is_needed: boolean} a column to fit
+---@class (exact) sim.compare.Candidate a column to fit; see sim.compare.TableColumn
+---@field name string
+---@field limit string?
+---@field is_needed boolean
+---@field is_important boolean
 
 ---@class (exact) sim.compare.FittedColumn
 ---@field heading string[] the lines of its heading
@@ -17,7 +22,6 @@ local terminal_table = {}
 
 local GAP = 2
 local MAX_HEADING_ROWS = 4
-local MIN_COLUMNS = 3 -- headings get more lines if fewer columns would fit
 local MIN_NAME = 11 -- the columns that the names keep, however many figures have limits
 
 local REMARK_COLORS = { cheapest = "VALID", tied = "VALID", missed = "UNKNOWN", failed = "INVALID" }
@@ -112,13 +116,6 @@ local function fitting_columns(columns, lines, rows, room)
   return fitted
 end
 
----@param column {is_needed: boolean}
----@param place integer
----@return boolean
-local function is_important(column, place)
-  return column.is_needed or place <= MIN_COLUMNS
-end
-
 -- Returns the columns that fit into `room`. Their headings get more lines only if that makes room
 -- for an important column.
 ---@param columns sim.compare.Candidate[]
@@ -129,8 +126,7 @@ local function best_columns(columns, lines, room)
   local best = fitting_columns(columns, lines, 2, room)
   for rows = 3, MAX_HEADING_ROWS do
     local fitted = fitting_columns(columns, lines, rows, room)
-    if total_width(best) > room or #fitted > #best and is_important(columns[#best + 1], #best + 1)
-    then
+    if total_width(best) > room or #fitted > #best and columns[#best + 1].is_important then
       best = fitted
     end
   end
@@ -138,32 +134,40 @@ local function best_columns(columns, lines, room)
 end
 
 -- Returns the columns to show, and the width that is left for the names. It takes the first layout
--- that has room for all needed columns.
+-- that has room for all important columns, or else for as many of them as possible.
 ---@param columns sim.compare.Candidate[]
 ---@param lines sim.compare.TableLine[]
 ---@param width integer
----@param name_width integer
+---@param name_width integer the width of the names with their labels aligned
+---@param phrase_width integer their width as phrases, which leave out a graph that a script chose
 ---@return sim.compare.FittedColumn[]
 ---@return integer
-local function layout_of(columns, lines, width, name_width)
+local function layout_of(columns, lines, width, name_width, phrase_width)
   local function room_for(key)
     local remark = widest(lists.map(lines, function(line) return line[key] end))
     return remark > 0 and GAP + remark or 0
   end
   local full, brief, short = room_for("remark"), room_for("brief"), math.min(name_width, MIN_NAME)
   local needed = lists.filter(columns, function(column) return column.is_needed end)
-  local important = table.move(columns, 1, math.max(#needed, MIN_COLUMNS), 1, {})
+  local important = lists.filter(columns, function(column) return column.is_important end)
+  local layouts = {}
+  for count = #important, #needed, -1 do
+    lists.append(layouts, {
+      { count = count, name = name_width, remark = full },
+      { count = count, name = name_width, remark = brief },
+      { count = count, name = math.min(name_width, phrase_width), remark = brief },
+      { count = count, name = short, remark = full },
+      { count = count, name = short, remark = brief },
+    })
+  end
+  table.insert(layouts, { count = #needed, name = short, remark = 0 })
   local fitted, left
-  for _, layout in ipairs({
-    { columns = columns, name = name_width, remark = full },
-    { columns = needed, name = name_width, remark = brief },
-    { columns = important, name = short, remark = full },
-    { columns = needed, name = short, remark = brief },
-    { columns = needed, name = short, remark = 0 },
-  }) do
-    fitted = best_columns(layout.columns, lines, width - layout.name - layout.remark)
+  for place, layout in ipairs(layouts) do
+    -- The other figures are not worth a shorter remark or a name on a row of its own.
+    local offered = place == 1 and columns or table.move(columns, 1, layout.count, 1, {})
+    fitted = best_columns(offered, lines, width - layout.name - layout.remark)
     left = width - total_width(fitted) - layout.remark
-    if #fitted >= #needed and left >= layout.name then
+    if #fitted >= layout.count and left >= layout.name then
       break
     end
   end
@@ -210,9 +214,11 @@ function terminal_table.add(page, shown)
     lists.map(lines, function(line) return names[line] end)))
   local candidates = lists.map(shown.columns, function(column)
     return { name = format.cut(column.name, page.room - MIN_NAME - GAP), limit = column.limit,
-      is_needed = column.is_needed }
+      is_needed = column.is_needed, is_important = column.is_important }
   end)
-  local columns, name_room = layout_of(candidates, lines, page.room, name_width)
+  local phrase_width = widest(lists.append({ shown.limit_label },
+    lists.map(lines, function(line) return indent_of(shown) .. line.name end)))
+  local columns, name_room = layout_of(candidates, lines, page.room, name_width, phrase_width)
   if name_room < name_width then -- the labels cannot stand below their headings
     heading = ""
     for _, line in ipairs(lines) do
@@ -257,7 +263,7 @@ function terminal_table.add(page, shown)
   local missing = {}
   for place = #columns + 1, #shown.columns do
     local column = shown.columns[place]
-    if is_important(column, place) or column.figure.measure then
+    if column.is_important or column.figure.measure then
       table.insert(missing, column.name)
     end
   end

@@ -187,6 +187,34 @@ it("a remark stays beside its figures in 80 columns, however long the names are"
   end
 end)
 
+it("the latencies keep their columns, however long the names and the remarks are", function()
+  for length = 1, 70 do
+    local page = pages.new({ width = 80 })
+    local missing = terminal_table.add(page, comparison_table.of(compare({
+      row_of(("a"):rep(length), 30, 900, { fault_valid = "INVALID" }),
+      row_of("b", 2, 9, { spread = { graph = "star" } }) })))
+    assert.same({}, missing)
+    assert.matches("30.0 +1 ms +900 ms  INVALID", page:text())
+    assert(length > 20 or page:text():find("topology"), page:text())
+    assert(length > 35 or page:text():find("a  [^\n]*30.0"), page:text())
+  end
+end)
+
+it("neither a win nor a warning hides a failure in partitions", function()
+  local function remarks(more, bounds)
+    more.fault_valid = "INVALID"
+    local rows = { row_of("a", 1, 9, more), row_of("b", 2, 9) }
+    local line = lists.find(comparison_table.of(compare(rows, bounds)).sections[1].lines,
+      function(one) return one.name == "a" end)
+    return { line.remark, line.brief }
+  end
+  assert.same({ "cheapest, fails in partitions", "cheapest, can fail" }, remarks({}, "max=100"))
+  assert.same({ "WARNING, INVALID in partitions", "INVALID" }, remarks({ defect = "late" }))
+  assert.same({ "WARNING, fails in partitions", "WARNING" }, remarks({ defect = "late" }, "max=99"))
+  assert.same({ "UNKNOWN, INVALID in partitions", "INVALID" }, remarks({ valid = "unknown" }))
+  assert.same({ "INVALID", "INVALID" }, remarks({ valid = "INVALID" }))
+end)
+
 it("rows that differ only in their successful operations still tie in a pipe", function()
   local rows = { row_of("a.lua", 1, 9, { ok_fraction = 1 }),
     row_of("b.lua", 1, 9, { ok_fraction = 0.5 }) }
