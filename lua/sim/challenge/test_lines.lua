@@ -36,9 +36,6 @@ local DISTINGUISHING = {
   { name = "consistency-models", default = "", weight = 1 },
 }
 
-local HOSTS = { "node", "hearsay" } -- the programs that run a Lua script as a node
-
--- If --bin is a host, the script takes its place, whether it stands within --bin or after `--`.
 ---@param text string the options of a command, such as "-w echo --node-count 1"
 ---@return sim.TestLine
 local function options_of(text)
@@ -48,8 +45,6 @@ local function options_of(text)
     name = name or word == "-w" and "workload" or word:match("^%-%-([%l-]+)$")
     if name and not options[name] then
       options[name] = (value or words[i + 1] or ""):gsub("[,;]$", "")
-    elseif options.bin and lists.contains(HOSTS, tree.name(options.bin)) then
-      options.bin = word:match("^([^-].*%.lua)[,;.]?$") or options.bin
     end
   end
   return options
@@ -178,25 +173,22 @@ local function programs_of(line, folder, is_only, root, all)
   return {}, false
 end
 
--- If --bin names a Lua script, or a command that is installed in the project's own environment,
--- this returns it as a candidate, and adds it to `all` if it is new. A search can miss both.
+-- If --bin names a command that is installed in the project's own environment, this returns that
+-- command as a candidate, and adds it to `all` if it is new.
 ---@param line sim.TestLine
 ---@param folder string the folder of the file that has the command
 ---@param root string
 ---@param all sim.Candidate[]
 ---@return sim.Candidate?
-local function named_program(line, folder, root, all)
+local function installed_program(line, folder, root, all)
   local bin = (line.bin or ""):gsub("^%./", "")
-  local path = lists.find({ folder .. "/" .. bin, root .. "/" .. bin },
-    bin:find("%.lua$") and system.is_file or environments.has_command)
+  local path = lists.find({ folder .. "/" .. bin, root .. "/" .. bin }, environments.has_command)
   if not path then
     return nil
   end
-  local found = lists.find(all, function(candidate)
-    return tree.name(candidate.path) == tree.name(path) and plain(candidate.path) == plain(path)
-  end)
+  local found = lists.find(all, function(candidate) return candidate.path == path end)
   if not found then
-    found = search.named(path)
+    found = search.installed(path)
     table.insert(all, found)
   end
   return found
@@ -220,8 +212,8 @@ end
 
 --- Returns the challenges of each candidate that some `maelstrom test` command refers to.
 ---@param folder string
----@param candidates sim.Candidate[] the programs in the folder; this function appends the scripts
----   and installed programs that only the commands name
+---@param candidates sim.Candidate[] the programs in the folder; this function appends the installed
+---   programs that the commands name
 ---@return table<sim.Candidate, sim.Stated>
 function test_lines.read(folder, candidates)
   local root, by_candidate = folder:gsub("/+$", ""), {}
@@ -235,10 +227,11 @@ function test_lines.read(folder, candidates)
     local lines = lines_of(file)
     local is_only = not lists.find(lines, function(line) return line.bin ~= lines[1].bin end)
     for _, line in ipairs(lines) do
-      local names = challenges_of(line)
-      local named = names[1] and named_program(line, tree.parent(file), root, candidates)
-      local programs, is_guess = { named or nil }, false
-      if names[1] and not named then
+      local is_about_host = line.bin and search.is_our_host(root .. "/" .. line.bin)
+      local names = is_about_host and {} or challenges_of(line)
+      local installed = names[1] and installed_program(line, tree.parent(file), root, candidates)
+      local programs, is_guess = { installed or nil }, false
+      if names[1] and not installed then
         programs, is_guess = programs_of(line, tree.parent(file), is_only, root, candidates)
       end
       for _, found in ipairs(programs) do

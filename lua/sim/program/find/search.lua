@@ -6,8 +6,10 @@ local kinds = require "sim.base.kinds"
 local languages = require "sim.program.languages"
 local launch = require "sim.program.launch"
 local lists = require "sim.base.lists"
+local machine = require "hearsay.machine"
 local names = require "sim.program.find.names"
 local origins = require "sim.program.find.origins"
+local ours = require "cli.program"
 local projects = require "sim.program.find.projects"
 local system = require "sim.base.system"
 local tree = require "sim.program.tree"
@@ -131,6 +133,13 @@ local function add_projects(found, root, files)
   return is_taken
 end
 
+--- Whether a file is our own host, which is no node without a script.
+---@param path string
+---@return boolean
+function search.is_our_host(path)
+  return machine.stamp(path) == machine.stamp(ours.words("node")[1])
+end
+
 --- Lists the programs below a folder.
 ---@param folder string
 ---@return sim.Candidate[] # the programs, sorted by path
@@ -157,15 +166,16 @@ function search.programs(folder)
       found[#found + 1] = rank and candidate(file, stem(file:sub(#root + 1)), rank)
     end
   end
+  found = lists.filter(found, function(program) return not search.is_our_host(program.path) end)
   table.sort(found, function(a, b) return a.path < b.path end)
   return origins.prefer_sources(found)
 end
 
---- Returns a candidate for a program that search.programs misses, such as a command in .venv/bin,
---- or a Lua script whose name says nothing.
+--- Returns a candidate for a command installed in a project's environment, such as .venv/bin.
+--- search.programs does not look there.
 ---@param path string
 ---@return sim.Candidate
-function search.named(path)
+function search.installed(path)
   return candidate(path, tree.name(path), SOURCE)
 end
 

@@ -85,17 +85,18 @@ describe("a maelstrom test line", function()
     end)
   end
 
-  for _, bin in ipairs({ '"./node mine.lua"', "./node --node-count 1 -- mine.lua",
-    "'hearsay node --max-memory 1G ./mine.lua'", "/usr/bin/hearsay -- node mine.lua" }) do
-    it("is about the script, and not its host, with --bin " .. bin, function()
-      assert.same({ ["mine.lua"] = "1" },
-        read({ ["node/main.go"] = GO, ["mine.lua"] = "", README = LINE .. bin }))
-    end)
-  end
+  it("is not about our own host, as the line in our README is", function()
+    local folder = sh:path("clone")
+    sh:run(("mkdir %s && ln -s %s/node %s/node"):format(folder, sh.root, folder))
+    sh:write("clone/README", LINE .. '"./node echo.lua"')
+    assert.same({}, search.programs(folder))
+    sh:write("clone/node.c", "int main(void) { return 0; }\n")
+    assert.same({}, test_lines.read(folder, search.programs(folder)))
+  end)
 
-  it("is not about a host whose script is missing", function()
-    assert.same({ ["echo.lua"] = "1" }, read({ ["node/main.go"] = GO, ["echo.lua"] = "",
-      README = LINE .. "./node -- echo.lua\nmaelstrom test -w kafka --bin ./node -- gone.lua" }))
+  it("that starts a script through ./node leaves the other scripts their challenges", function()
+    assert.same({}, read({ ["broadcast_3b.lua"] = "", ["broadcast_3c.lua"] = "",
+      README = "maelstrom test -w broadcast --bin ./node --node-count 5 -- broadcast_3c.lua" }))
   end)
 
   it("keeps a variable that has no end, or that only a command could give", function()
