@@ -139,7 +139,11 @@ local function ids_of(opts)
   elseif not opts.node_count and graph.is_edge_list(name) then
     local ids = graph.nodes_in(name)
     local why = not opts.dot and graph.why_too_many(ids) -- --dot measures nothing
-    return failure.need(not why and ids, why)
+    if why then -- only a warning, since a graph with small parts is quick to measure
+      pages.complain(("hearsay: warning: %s: %s. Measuring it can take hours; Ctrl-C ends that.")
+        :format(format.clean(name), why))
+    end
+    return ids
   end
   return node_ids.numbered(opts.node_count or DEFAULT_NODES)
 end

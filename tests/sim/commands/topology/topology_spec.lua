@@ -101,7 +101,7 @@ end]])
     assert.matches("did you mean grid?", test("--topology gird").err, 1, true)
   end)
 
-  it("is refused by its name if it has more nodes than the simulator's limit", function()
+  it("is named if it has more nodes than the simulator's limit", function()
     local lines = {}
     for i = 0, 100000, 2 do
       lines[#lines + 1] = ("n%d n%d\n"):format(i, i + 1)
@@ -110,7 +110,11 @@ end]])
     for _, words in ipairs({ "topology " .. path, ("test %s --topology %s"):format(script, path),
       ("test %s topology=%s"):format(script, path) }) do
       local ran = sh:run("./sim " .. words)
-      assert.equal(254, ran.status)
+      if words:find("^test") then
+        assert.equal(254, ran.status)
+      else
+        assert.matches("100,002 nodes, 50,001 links", ran.out)
+      end
       assert.matches("big.txt: it has 100,002 nodes, and the simulator's limit is 100,000",
         ran.err:gsub("%s+", " "), 1, true)
     end
