@@ -156,6 +156,9 @@ function shrunk.render(found, style, how)
   local step, others = next_step.after_shrinking(found, shows_lines)
   local items = lists.append(shrunk.caveats(found), how.items or {})
   table.insert(items, items_of.new("reason", "", reason_of(found)))
+  for _, off in ipairs(found.account["checks-off"] or {}) do
+    table.insert(items, items_of.new("condition", "Checks off", off.name .. ": " .. off.why))
+  end
   local unfinished = why_unfinished(found)
   if unfinished then
     table.insert(items, items_of.new("condition", "", unfinished))

@@ -104,6 +104,15 @@ describe("a search", function()
     assert.equal("failed", marks_of(found).outage)
   end)
 
+  it("says beside a failure that a node may still make its call", function()
+    local ran = sim("explore --seeds 10 " .. node_with([[
+      node.spawn(function()
+        while not send(user) do node.sleep(1800) end
+      end)
+      return { type = "signup_ok" }]]))
+    assert.matches("got 0 mails.*\nChecks off: late calls to services: .*%-%-quiet%-time", ran.out)
+  end)
+
   it("finds a definite error after calls that have only timed out", function()
     local checker = sh:write("strict.lua", (sh:read("signups.lua")
       :gsub("if count > 1 or", 'if count > 0 and op.outcome == "fail" or')))
