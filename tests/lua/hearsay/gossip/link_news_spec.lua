@@ -225,6 +225,12 @@ describe("the rule that no value is stranded", function()
     assert.is_false(peer:is_overdue(1))
   end)
 
+  it("does not hold for a message of a peer that has not heard of us yet", function()
+    peer:confirm(20, nil, 0)
+    lab.run(1)
+    assert.is_false(peer:is_due(1))
+  end)
+
   it("holds if an ack shows that the peer has restarted", function()
     local message = lab.send({ 1 })[1]
     lab.news({ got = 1 })

@@ -38,7 +38,7 @@ local function make(seed, is_shared)
   return h.ops
 end
 
--- Shuffles the results of the reads, and then gives them to `keep` in the order in which they ended.
+-- Shuffles the results of the reads, and gives them to `keep` in the order in which they ended.
 local function shuffled(seed, keep)
   local random, ops = randoms.stream(seed, "order"), make(seed, false)
   local done = {}
@@ -89,7 +89,8 @@ describe("long reads that list their values in any order", function()
   end)
 
   it("share no list if they lack or repeat a value, or have a float", function()
-    for _, text in ipairs({ "[5,3,2,1]", "[3,2,4]", "[4,3,3,1]", "[4,3,2,1.0]", "[5,5,4,3,2,1]" }) do
+    for _, text in ipairs({ "[5,3,2,1]", "[3,2,4]", "[4,3,3,1]", "[4,3,2,1.0]",
+      "[5,5,4,3,2,1]" }) do
       local keep, op = reads.keeper(), nil
       for _, result in ipairs({ "[1,2,3]", "[2,1,3]", "[4,3,2,1]", text }) do
         op = { f = "read", outcome = "ok", node = "n0", result = json.decode(result) }
