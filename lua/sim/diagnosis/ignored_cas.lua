@@ -32,10 +32,10 @@ end
 ---@param of sim.IgnoredCas
 ---@return string
 function ignored_cas.describe(of)
-  return ("%s %s %s acknowledged although %s last cas, at %s, had failed."):format(
-    format.whole(of.count), format.short(of.type),
-    of.count == 1 and "request was" or "requests were", of.count == 1 and "its" or "their",
-    of.place)
+  return ("%s %s %s acknowledged although %s last cas, at %s, had failed. That may be intended.")
+    :format(format.whole(of.count), format.short(of.type),
+      of.count == 1 and "request was" or "requests were", of.count == 1 and "its" or "their",
+      of.place)
 end
 
 return ignored_cas

@@ -148,7 +148,7 @@ describe("a cas that fails", function()
     for _, statement in ipairs({ CAS,
       'node.rpc("lin-kv", { type = "cas", key = "sum", from = old, to = old + 1 })' }) do
       assert.matches('^%d+ "add" requests were acknowledged although their last cas, at %S+:%d+, '
-        .. "had failed%.$", (failed_cas(statement)))
+        .. "had failed%. That may be intended%.$", (failed_cas(statement)))
     end
   end)
 

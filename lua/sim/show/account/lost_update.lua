@@ -23,7 +23,7 @@ end
 --- node has lost its memory, which explains the loss as well.
 ---@param run sim.Run
 ---@return boolean
-function lost_update.may_be_flush(run)
+local function may_be_flush(run)
   return run.overwrites ~= nil and run.overwrites.is_in_background == true
     and not remedies.has_erased_memory(run)
 end
@@ -55,7 +55,7 @@ function lost_update.item(run)
         or "%s and %s both return the id %s"):format(found.steps[3].node, found.steps[4].node,
         found.shared.result) }))
   end
-  for _, row in ipairs((found.is_tied or lost_update.may_be_flush(run)) and {} or rows) do
+  for _, row in ipairs((found.is_tied or may_be_flush(run)) and {} or rows) do
     row.depth = "full"
   end
   if found.is_cause then

@@ -8,7 +8,6 @@ local format = require "sim.base.format"
 local incidents = require "sim.record.incidents"
 local items_of = require "sim.show.account.items"
 local lists = require "sim.base.lists"
-local lost_update = require "sim.show.account.lost_update"
 local pending = require "sim.diagnosis.pending"
 local replies = require "sim.diagnosis.replies"
 local timing = require "sim.record.timing"
@@ -93,25 +92,19 @@ local function unfinished_handlers(run)
   return { rows[1] and { topic = "unfinished", rows = rows } }
 end
 
--- Returns whether a timer or a task could still deliver what a run lacks. It could if it is too
--- slow to end between the load and the final reads. A quicker one could not if a longer wait was in
--- vain, or if it belongs to the library, whose timers tick in every run.
+-- Returns whether a timer or a task could still deliver what a run lacks. Even a quick timer of the
+-- script could, since it may work off a long queue. The library's timers tick in every run, so they
+-- count only if they are too slow to fire between the load and the final reads.
 ---@param of sim.Pending
----@param wait sim.Wait?
 ---@return boolean
-local function could_deliver(of, wait)
-  local length_us = of.period_us or of.left_us
-  if of.kind == "handler" or (length_us or 0) > timing.QUIET * 1e6 then
-    return true
-  end
-  local was_in_vain = wait and wait.options and not (wait.delay or wait.gap)
-  return not (of.is_library or was_in_vain and length_us)
+local function could_deliver(of)
+  return of.kind == "handler" or not of.is_library
+    or (of.period_us or of.left_us or 0) > timing.QUIET * 1e6
 end
 
 -- Lists the timers and tasks that were still waiting when the run ended. They are shown only if the
 -- run lost values or left requests unanswered, since they may explain that. Any other run gets
--- only the handlers of clients' requests. A terminal shows those that could still deliver,
--- or that may have overwritten the values, and all the script's own if replies came too late.
+-- only the handlers of clients' requests. A terminal shows those that could still deliver.
 ---@type sim.Observation
 local function waiting_tasks(judged)
   local run, rows = judged.run, {}
@@ -121,11 +114,9 @@ local function waiting_tasks(judged)
   for i, of in ipairs({ table.unpack(run.pending, 1, PENDING) }) do
     local rest = i == PENDING and run.pending[i + 1]
       and (", and more at %s"):format(format.count(#run.pending - i, "line")) or ""
-    local may_matter = could_deliver(of, run.wait)
-      or not of.is_library and (run.late_replies or lost_update.may_be_flush(run))
     rows[i] = row(i == 1 and "Timers and tasks still waiting at the end" or "", "remark",
       pending.describe(of) .. rest, { about = "scripts", kind = "pending",
-        depth = not may_matter and "full" or nil })
+        depth = not could_deliver(of) and "full" or nil })
   end
   return { rows[1] and { topic = "pending", rows = rows } }
 end

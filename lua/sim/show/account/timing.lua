@@ -105,7 +105,7 @@ local function waited_in_vain(run, options)
     and (workload["lost-count"] or 0) > 0 then
     return ("The values were still missing %g s after the load."):format(quiet_time)
   end
-  return ("More time does not help, not even %s."):format(options)
+  return ("The run also fails with %s."):format(options)
 end
 
 --- Returns the items about waiting longer for late values or slow recovery. They name the options
