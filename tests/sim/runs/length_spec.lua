@@ -49,9 +49,11 @@ describe("the work of a run grows in proportion to its length", function()
     membership = { "challenges/membership/swim.lua", stubborn },
   }
 
+  -- A user's run does not read its store back, as a run under test does.
   local function work_of(workload, program, seconds, status)
-    local ran = sh:run(("./node --lua tests/sim/runs/counted.lua test %s -w %s %s --time-limit %d "
-      .. "--store %s"):format(program, workload, OPTIONS, seconds, sh:path("store")))
+    local ran = sh:run(("env -u HEARSAY_CHECK_STORE ./node --lua tests/sim/runs/counted.lua "
+      .. "test %s -w %s %s --time-limit %d --store %s"):format(program, workload, OPTIONS, seconds,
+      sh:path("store")))
     assert.equal(status, ran.status, ran.out .. ran.err)
     return { instructions = tonumber(ran.out:match("instructions (%d+)\n$")),
       messages = json.decode(sh:read("store/latest/results.json")).net.all["send-count"] }
