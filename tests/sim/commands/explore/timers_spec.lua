@@ -229,7 +229,7 @@ describe("a search", function()
       local found = explore(CALLER:format(table.unpack(gaps)), "--seeds 30")
       assert.equal("slow timers", found.failures[1].style)
       if name:find("leak") then
-        assert.matches("not even %-%-recovery %d+", json.encode(found.failures[1]))
+        assert.matches("also fails with %-%-recovery %d+", json.encode(found.failures[1]))
       end
     end)
   end
