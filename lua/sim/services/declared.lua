@@ -176,11 +176,17 @@ function declared.start_clock(cluster)
 end
 
 --- Returns a copy of a cluster's services as they are now, for a checker. The run may go on with
---- probes, whose calls do not belong to its history.
+--- probes, whose calls do not belong to its history. The copy shares the recorded requests, which
+--- never change, and of which a retry loop can make millions.
 ---@param cluster table see sim.run.cluster
 ---@return table<string, sim.Service>?
 function declared.snapshot(cluster)
-  return deep_copy(cluster.services)
+  local copies = {}
+  for name, service in pairs(cluster.services or {}) do
+    copies[name] = { state = deep_copy(service.state),
+      received = lists.append({}, service.received) }
+  end
+  return cluster.services and copies
 end
 
 --- Returns the requests that each service has received. A stored run keeps only these, since a
