@@ -28,6 +28,7 @@ local statistics = require "sim.compare.statistics"
 ---@field cells string[] a cell for each column
 ---@field remark string such as "cheapest" or "too slow"; empty if the line does not stand out
 ---@field brief string a short form of the remark, for a narrow table
+---@field footnote string? explains the short form, below a table that uses it
 
 ---@class (exact) sim.compare.Table
 ---@field headings string[] the headings of the cells that name a line
@@ -39,6 +40,7 @@ local comparison_table = {}
 
 local MIN_IMPORTANT = 3 -- this many columns are important, whatever their figures are
 local FRAGILE, FRAGILE_BRIEF = "fails in partitions", "can fail"
+local ONLY_IN_PARTITIONS = "* only in the extra runs with partitions"
 local IS_LATENCY = { median = true, max = true }
 
 -- How a line misses the limit on a built-in figure, in the words of `test`.
@@ -167,6 +169,7 @@ end
 ---@param line sim.compare.Line
 ---@return string remark
 ---@return string brief
+---@return string? footnote # explains the short form
 local function remark_of(line)
   local failed, missed = line.failed, line.missed[1]
   local shortfalls = lists.distinct(lists.map(line.missed, function(bound)
@@ -179,7 +182,11 @@ local function remark_of(line)
     end
     local words = { failed == line.side and word or word .. " in partitions",
       line.fails_too and "INVALID in partitions" or line.is_fragile and FRAGILE or nil }
-    return table.concat(lists.append(words, shortfalls), ", "), line.fails_too and "INVALID" or word
+    local remark = table.concat(lists.append(words, shortfalls), ", ")
+    if failed == line.side and not line.fails_too then
+      return remark, word
+    end
+    return remark, (line.fails_too and "INVALID" or word) .. "*", ONLY_IN_PARTITIONS
   elseif missed then
     return table.concat(shortfalls, ", "), missed.is_floor and "too low" or "over limit"
   elseif line.standing == "cheapest" or line.standing == "tied" then
@@ -203,9 +210,9 @@ function comparison_table.of(compared)
   local columns = columns_of(compared, lines)
   local function section_of(group)
     return { title = group.title, lines = lists.map(group.lines, function(line)
-      local remark, brief = remark_of(line)
+      local remark, brief, footnote = remark_of(line)
       return { line = line, remark = remark, brief = #brief < #remark and brief or remark,
-        name = has_choices and choices.names[line.row] or line.condition,
+        footnote = footnote, name = has_choices and choices.names[line.row] or line.condition,
         labels = has_choices and choices.cells[line.row] or { line.condition },
         cells = lists.map(columns, function(column)
           return cell_of(line, column, compared.header)

@@ -180,10 +180,11 @@ end
 ---@param text string
 ---@param color string?
 ---@param line sim.compare.TableLine?
+---@return string? footnote # the footnote that the chosen form needs
 local function add_remarked(page, text, color, line)
   if not line or line.remark == "" then
     page:line(page:paint(color, (text:gsub(" +$", ""))))
-    return
+    return nil
   end
   local remark_color = REMARK_COLORS[line.line.standing]
   local remark = lists.find({ line.remark, line.brief }, function(form)
@@ -196,6 +197,7 @@ local function add_remarked(page, text, color, line)
     page:line(text)
     page:paragraph(line.remark, { lead = (" "):rep(indent), indent = indent, color = remark_color })
   end
+  return remark == line.brief and line.footnote or nil
 end
 
 --- Adds the table to a page. Returns the names of the important columns and the metrics for which
@@ -226,6 +228,7 @@ function terminal_table.add(page, shown)
     end
   end
 
+  local footnotes = {}
   local function add_line(part, name, cell_of, color, line)
     if format.columns(name) > name_room then
       local lead = name:match("^ *")
@@ -236,7 +239,7 @@ function terminal_table.add(page, shown)
     for place, column in ipairs(columns) do
       text = text .. format.pad_left(cell_of(place) or "", column.width)
     end
-    add_remarked(part, text, color, line)
+    lists.append(footnotes, { add_remarked(part, text, color, line) })
   end
 
   local rows = math.max(table.unpack(lists.map(columns, function(one) return #one.heading end)))
@@ -259,6 +262,9 @@ function terminal_table.add(page, shown)
     for _, line in ipairs(section.lines) do
       add_line(page, names[line], function(place) return line.cells[place] end, nil, line)
     end
+  end
+  for _, footnote in ipairs(lists.distinct(footnotes)) do
+    page:paragraph(footnote, { color = "dim" })
   end
   local missing = {}
   for place = #columns + 1, #shown.columns do

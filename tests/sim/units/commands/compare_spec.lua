@@ -200,6 +200,22 @@ it("the latencies keep their columns, however long the names and the remarks are
   end
 end)
 
+it("a row that is invalid only in partitions says so, however long its name is", function()
+  local starred = 0
+  for length = 1, 70 do
+    local page = pages.new({ width = 80 })
+    terminal_table.add(page, comparison_table.of(compare({
+      row_of(("a"):rep(length), 30, 900, { fault_valid = "INVALID" }), row_of("b", 2, 9) })))
+    if page:text():find("INVALID in partitions") then
+      assert.not_matches("%*", page:text())
+    else
+      assert.matches("INVALID%*\n %* only in the extra runs with partitions\n", page:text())
+      starred = starred + 1
+    end
+  end
+  assert.is_true(starred > 0)
+end)
+
 it("neither a win nor a warning hides a failure in partitions", function()
   local function remarks(more, bounds)
     more.fault_valid = "INVALID"
@@ -209,9 +225,9 @@ it("neither a win nor a warning hides a failure in partitions", function()
     return { line.remark, line.brief }
   end
   assert.same({ "cheapest, fails in partitions", "cheapest, can fail" }, remarks({}, "max=100"))
-  assert.same({ "WARNING, INVALID in partitions", "INVALID" }, remarks({ defect = "late" }))
+  assert.same({ "WARNING, INVALID in partitions", "INVALID*" }, remarks({ defect = "late" }))
   assert.same({ "WARNING, fails in partitions", "WARNING" }, remarks({ defect = "late" }, "max=99"))
-  assert.same({ "UNKNOWN, INVALID in partitions", "INVALID" }, remarks({ valid = "unknown" }))
+  assert.same({ "UNKNOWN, INVALID in partitions", "INVALID*" }, remarks({ valid = "unknown" }))
   assert.same({ "INVALID", "INVALID" }, remarks({ valid = "INVALID" }))
 end)
 
