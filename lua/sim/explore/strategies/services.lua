@@ -25,7 +25,8 @@ return {
   left_out = function(plan)
     return lists.map(plan.traits.services, function(service)
       return not service.is_called and { name = "faults aimed at each call of " .. service.name,
-        why = "a short run without faults did not call it, so its faults may have missed" } or nil
+        why = "a short run without faults did not call it during the load, so its faults may "
+          .. "have missed" } or nil
     end)
   end,
   draw = function(context)
