@@ -11,6 +11,7 @@ local timeline = require "sim.record.timeline"
 ---@field unreached integer? the duration in seconds of a pending timer that was too long for the
 ---   repeat to wait for
 ---@field is_too_large true? true if the run was too large to repeat
+---@field is_of_calls true? true if calls to a declared service may be late, rather than values
 ---@field crash string? describes a node's crash that happened only in the repeat
 ---@field gap sim.WaitGap? why the repeat does not rule out that a longer wait would help
 

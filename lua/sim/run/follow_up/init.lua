@@ -91,6 +91,9 @@ function follow_up.of(run, terms)
   if not terms then
     if reason and lacks.values(run, decision.cause) then
       return results.amend(run, { wait = reason })
+    elseif reason and lacks.calls(run, decision.cause) then
+      reason.is_of_calls = true
+      return results.amend(run, { wait = reason })
     end
     return run
   end

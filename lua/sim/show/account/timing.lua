@@ -130,7 +130,8 @@ function words.waits(run)
   elseif gap then
     local is_stuck = finding.first(run.findings, "stuck")
     add("Not tried", "options", ("%s: %s%s. To find out, raise %s."):format(
-      is_stuck and "The nodes may recover later" or "The values may be late",
+      is_stuck and "The nodes may recover later"
+        or wait.is_of_calls and "The nodes may call a service later" or "The values may be late",
       options and ("a repeat with %s failed too, and "):format(options) or "", gap,
       is_stuck and "--recovery" or "--quiet-time"), "not waited")
   elseif wait.unreached then

@@ -48,6 +48,27 @@ end
 local ALL_PASSED = { ["lost request"] = "passed", ["lost reply"] = "passed",
   ["late message"] = "passed", outage = "passed" }
 
+describe("a failed test without faults", function()
+  local HINT = "The nodes may call a service later: .*raise %-%-quiet%-time"
+  local LATER = [[
+    node.after(7, function() send(user) end)
+    return { type = "signup_ok" }]]
+
+  it("names the waits of nodes that may still call a service, and how to outlast them", function()
+    local ran = sim("test --time-limit 10 " .. node_with(LATER))
+    assert.equal(1, ran.status)
+    assert.matches(HINT, ran.out)
+    assert.matches("node%.lua:%d+: [^\n]*due within", ran.out)
+    assert.equal(0, sim("test --time-limit 10 --quiet-time 10 " .. node_with(LATER)).status)
+  end)
+
+  it("does not suggest a longer wait if no node has work left", function()
+    local ran = sim("test --time-limit 10 " .. node_with([[return { type = "signup_ok" }]]))
+    assert.matches("got 0 mails", ran.out)
+    assert.not_matches("quiet%-time", ran.out)
+  end)
+end)
+
 describe("a cut", function()
   local TWO_SIGNUPS = [=[ -w signups.lua --node-count 2 --time-limit 20 ]=]
     .. [=[--load '[[0.5,0,"signup","early"],[2,0,"signup","a"],[2,1,"signup","b"]]' ]=]
