@@ -17,6 +17,10 @@ local stored = dofile("tests/project/compatibility/releases/stored.lua")
 local CHECKS = { "names", "options", "topics", "scripts", "examples", "copies", "policies",
   "shrunk", "disks", "runs", "links", "buckets", "hosts", "styles" }
 
+-- How many processes run side by side. Some checks mostly wait, so there are more than processors.
+-- With all releases at once, a command can get so little of a processor that it seems to hang.
+local JOBS = 2 * tonumber(shell.output("getconf _NPROCESSORS_ONLN"))
+
 local only, one_commit = arg[1] or "", arg[2]
 
 local function report(title, faults, summary)
@@ -84,10 +88,10 @@ local function start(commit)
     :format(shell.quote(only), commit)))
 end
 
-local pipes, passed, failed = { start("kept") }, 0, 0
+local jobs, passed, failed = { "kept" }, 0, 0
 for _, commit in ipairs(commits) do
   if releases.is_in_history(commit) then
-    pipes[#pipes + 1] = start(commit)
+    jobs[#jobs + 1] = commit
   elseif releases.has_history() then
     report(commit, { "correct tests/project/compatibility/releases/list" },
       "the git history has no such commit")
@@ -96,7 +100,13 @@ for _, commit in ipairs(commits) do
     print(("skip %s: it needs the git history, which this copy does not have"):format(commit))
   end
 end
-for _, pipe in ipairs(pipes) do
+
+local pipes = {}
+for current in ipairs(jobs) do
+  for index = #pipes + 1, math.min(#jobs, current + JOBS - 1) do
+    pipes[index] = start(jobs[index])
+  end
+  local pipe = pipes[current]
   for line in pipe:lines() do
     print(line)
     io.stdout:flush()
