@@ -40,13 +40,14 @@ function lacks.values(run, found)
 end
 
 --- Whether a finding might only mean that the nodes had not yet made their calls to a declared
---- service. Without a fault, a quiet time or final reads, the checker sees the service's state as
---- soon as the load ends, even if a node still has a timer or a task that would call the service.
+--- service. Without a fault, a time-out, a quiet time or final reads, the checker sees the
+--- service's state as soon as the load ends, even if a timer or a task would still call it.
 ---@param run sim.Run
 ---@param found sim.Finding?
 ---@return boolean
 function lacks.calls(run, found)
   local has_waited = run.opts.quiet_time or run.rules.final or not timeline.is_fault_free(run)
+    or lists.find(run.history, function(op) return op.outcome == "info" end)
   if has_waited or not (run.services and run.pending and found) then
     return false
   end

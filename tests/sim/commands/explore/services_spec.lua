@@ -62,6 +62,14 @@ describe("a failed test without faults", function()
     assert.equal(0, sim("test --time-limit 10 --quiet-time 10 " .. node_with(LATER)).status)
   end)
 
+  it("does not suggest late calls after time-outs, for which the run has waited", function()
+    local ran = sim("test --time-limit 2 --node-count 1 " .. node_with([[
+      node.rpc("mailer", { type = "send_mail", to = user }, 1)
+      node.rpc("mailer", { type = "send_mail", to = user }, 1)]], "node.every(1, function() end)"))
+    assert.matches("got 2 mails", ran.out)
+    assert.not_matches("call a service later", ran.out)
+  end)
+
   it("does not suggest a longer wait if no node has work left", function()
     local ran = sim("test --time-limit 10 " .. node_with([[return { type = "signup_ok" }]]))
     assert.matches("got 0 mails", ran.out)
