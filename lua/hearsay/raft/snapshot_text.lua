@@ -119,13 +119,13 @@ end
 function snapshot_text.read(snapshots, snapshot, state, goes_on)
   local next_line, bytes = snapshots:lines(snapshot), 0
   if state.is_map and may_be_old(snapshots, snapshot) then
-    next_line = require("hearsay.compat.raft_map_text")(snapshots, snapshot) or next_line
+    next_line = require("hearsay.raft.snapshot_migration")(snapshots, snapshot) or next_line
   end
   local first = assert(next_line())
   local head = assert(json.decode(first))
   state:clear(head.origins ~= nil or #first < snapshot.size)
   if head.origins then -- version 2 stores the whole snapshot in one line
-    head.sessions = require("hearsay.compat.raft_origins")(head.origins)
+    head.sessions = require("hearsay.raft.origins")(head.origins)
     dispatch.next_slice(true)
     state.own:add(head.state)
   end

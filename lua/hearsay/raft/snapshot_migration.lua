@@ -3,13 +3,13 @@
 -- take twice the map's memory, so this module splits the line into several JSON objects.
 
 local json = require "hearsay.json"
-local raft_origins = require "hearsay.compat.raft_origins"
+local raft_origins = require "hearsay.raft.origins"
 
 local START, BORDER = '{"origins":', ',"state":{'
 local PART_BYTES = 64 << 10
 local TRIES = 8 -- how many commas to try as a split point before doubling the part's size
 
----@class compat.RaftMapText
+---@class raft.OldMapText
 ---@field snapshots raft.Snapshots
 ---@field snapshot raft.Snapshot
 ---@field position integer The number of bytes read from the snapshot.

@@ -10,17 +10,17 @@
 
 local json = require "hearsay.json"
 
----@class compat.RaftSession
+---@class raft.OldSession
 ---@field session integer
 ---@field floor integer
 ---@field done table<integer, true> The numbers of the requests that were applied.
 
----@alias compat.RaftSessions table<string, compat.RaftSession> by origin
+---@alias raft.OldSessions table<string, raft.OldSession> by origin
 
 --- Converts the text of a version 1 snapshot to version 2. Also returns the sessions that it held.
 ---@param text string
 ---@return string
----@return compat.RaftSessions
+---@return raft.OldSessions
 local function convert_snapshot(text)
   local saved, sessions = assert(json.decode(text)), {}
   for origin, own in pairs(saved.sessions) do
@@ -34,7 +34,7 @@ end
 
 --- Whether version 1 would apply a command, as opposed to skipping it as a duplicate. Updates the
 --- sessions.
----@param sessions compat.RaftSessions
+---@param sessions raft.OldSessions
 ---@param command any[]
 ---@return boolean
 local function is_applied(sessions, command)
