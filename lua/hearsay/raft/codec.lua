@@ -9,12 +9,11 @@
 -- time, or to change a setting. Only these entries have the last two elements:
 --
 -- - `ties` selects how hearsay.raft.schedule orders operations that are due at the same time: by
---   "name" or by "call". "keep" leaves the rule unchanged. A leader of release 0.10.0 writes
---   nothing or true here, which means "call".
+--   "name" or by "call". "keep" leaves the rule unchanged. Any other value, or none, means "call".
 -- - `version`, if present, is the new version of the group's data: see hearsay.raft.versions.
 --
--- Entries written by 0.9.0 and earlier have no time. Commands in version 2 of the log format have
--- no session, and are treated as session 0.
+-- A stored entry may lack its time, and a stored command its session, which then counts as 0. See
+-- hearsay.raft.log_migration.
 
 local json = require "hearsay.json"
 

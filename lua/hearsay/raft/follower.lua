@@ -14,7 +14,9 @@ local messages = require "hearsay.raft.messages"
 local node = require "hearsay"
 
 local MAX_EARLY = 256 -- appends
-local VERSION = 3 -- of the protocol. A server of 0.10.0 names none, and one of 0.12.0 names 2
+-- The version of the protocol. Every ack must have it, since a leader of the previous release
+-- reads it during an upgrade.
+local VERSION = 3
 
 ---@class raft.Follower
 ---@field leader_commit integer The highest commit index that the last leader has sent.

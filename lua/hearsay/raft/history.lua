@@ -6,12 +6,12 @@
 -- silently undo an acknowledged change. The history lets the server detect this and refuse the
 -- script.
 --
--- The history is stored in the server's journal, under keys that earlier releases ignore:
+-- The history is stored in the server's journal, under keys of its own:
 --
 --     key       item                   meaning
 --     applied   the committed offset   the index of the last applied entry, plus `shift`
 --     applied   [index, count]         how many changes of that entry raised; the last record wins
---     scripts   a raft.Scripts         the last record wins; a log from 0.12.0 has no such record
+--     scripts   a raft.Scripts         the last record wins; without one, the script is unknown
 --
 -- These items are written right after entries are applied, but are synced only with the next
 -- entries. The offset is written last. So if a crash loses the end of the file, an entry that

@@ -10,8 +10,8 @@
 -- their id.
 --
 -- The ids are stored as a raft.GroupRecord, in the journal's last record under the key "group". An
--- empty disk has no such record, and neither has a log from release 0.11.0. The server then uses
--- the group's previous size, if `hearsay live node` reports it.
+-- empty disk has no such record, and a migrated log may have none. The server then uses the group's
+-- previous size, if `hearsay live node` reports it.
 
 local codec = require "hearsay.raft.codec"
 local dispatch = require "hearsay.dispatch"

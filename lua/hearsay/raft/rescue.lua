@@ -8,7 +8,7 @@
 -- The warning is cleared when a script loads that same snapshot without altering it, or when the
 -- server restarts and finds no backup: the operator has removed it, or it could not be written. The
 -- outcome of the last check is stored in the journal as a raft.Checked, in the last record under
--- the key "checked". Earlier releases ignore that key.
+-- the key "checked".
 
 local brief = require "hearsay.brief"
 local copies = require "hearsay.raft.copies"

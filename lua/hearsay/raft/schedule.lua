@@ -5,10 +5,12 @@
 -- There are two rules for ordering operations that are due at the same time:
 --
 -- - "name" orders them by the call of `apply` that scheduled them, and then by name.
--- - "call" orders them by the calls of `set`. Release 0.10.0 knows only this rule.
+-- - "call" orders them by the calls of `set`.
 --
--- All servers must use the same rule, even when they replay an old log. So the leader switches the
--- rule with a log entry (see hearsay.raft.codec).
+-- New groups use "name". The rule "call" exists only to replay stored data: entries and snapshots
+-- that name no rule were applied under it, and another order could give another state. All servers
+-- must switch at the same entry, so a leader that finds "call" in force logs the switch to "name"
+-- (see hearsay.raft.codec).
 
 local digest = require "hearsay.digest"
 local hashes = require "hearsay.raft.hashes"

@@ -162,7 +162,7 @@ end
 -- Acks an append, by default the last one to a follower, in full. Returns that append.
 function methods.ack(host, id_or_append, fields)
   local append = type(id_or_append) == "table" and id_or_append or host:last_append(id_or_append)
-  local reply = { term = append.term, match = append.prev_index + #append.entries, version = 2 }
+  local reply = { term = append.term, match = append.prev_index + #append.entries, version = 3 }
   for name, value in pairs(fields or {}) do
     reply[name] = value or nil
   end

@@ -2,8 +2,6 @@
 
 local bench = dofile("tests/lua/hearsay/raft/units/bench.lua")
 
-local TODAY = { version = 3 }
-
 describe("a Raft server whose disk fails", function()
   -- Lets time pass while some followers ack. Returns the requests to take over.
   local function serve(host, seconds, ids)
@@ -12,7 +10,7 @@ describe("a Raft server whose disk fails", function()
       for _, id in ipairs(ids) do
         for _, append in ipairs(host:take("raft_append", id)) do
           if host.repliers[append] then
-            host:ack(append, TODAY)
+            host:ack(append)
           end
         end
       end

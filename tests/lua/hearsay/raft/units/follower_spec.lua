@@ -145,12 +145,11 @@ describe("a Raft follower", function()
   end)
 end)
 
-describe("a Raft follower of 0.10.0's leader", function()
-  it("takes no part in its checksums", function()
+describe("a Raft follower's ack", function()
+  it("names the version of the protocol", function()
     local host = bench.follower()
     assert.same({ type = "raft_appended", term = 1, match = 2, version = 3 },
-      (host:append({ entries = entries(1, 1, 2), commit = 2, checksum = { 0, 2, 5, 5 },
-        verdict = "outvoted" })))
+      (host:append({ entries = entries(1, 1, 2), commit = 2 })))
     assert.same({ 1, 2 }, host.list)
   end)
 end)

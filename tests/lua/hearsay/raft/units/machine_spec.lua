@@ -123,7 +123,7 @@ describe("Raft's state machine", function()
     assert.equal(5, own["hearsay.checksum"])
   end)
 
-  it("fires the timers of one change by name, or by call in a log of 0.10.0", function()
+  it("fires the timers of one change by name, or by call in a log that names no rule", function()
     local function set(host, operation)
       for _, name in ipairs(({ { "z", "y" }, { "b", "a" } })[operation] or {}) do
         host.server:schedule(name, 1, name)

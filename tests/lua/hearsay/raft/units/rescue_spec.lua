@@ -116,7 +116,7 @@ describe("A changed script that changes the data of its Raft snapshot", function
     assert.equal(1, reported(saving({}, host)))
   end)
 
-  it("keeps the first copy, the two latest, and those of 0.12.0", function()
+  it("keeps the first copy, the two latest, and keys of another form", function()
     local host, keys = saving({ 0 }), {}
     for _, key in ipairs({ "5", "migrated", "snapshot 1", "snapshot 99" }) do
       host.copies:append(key, "part")

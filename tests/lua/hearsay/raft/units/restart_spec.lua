@@ -162,7 +162,7 @@ describe("Raft's replay", function()
     end
   end)
 
-  it("starts, but is not healthy, if a log of 0.12.0 does not name its script", function()
+  it("starts, but is not healthy, if a log does not name its script", function()
     local first = start()
     first:append({ entries = bench.entries(1, 1, 3) })
     first.disk.stored:commit("applied", 3)
@@ -342,7 +342,7 @@ describe("Raft's memory of its group", function()
     assert.same({}, start(host).errors)
   end)
 
-  it("takes the group from the host if its log is of 0.11.0, and only then", function()
+  it("takes the group from the host if its log names none, and only then", function()
     local old = bench.host()
     local log = old:require("hearsay.raft.log").open(true)
     log:set_term(1, false)
