@@ -3,7 +3,7 @@
 ---     { format = 2, wall = w, lag = l, earliest = e, delta = [..], chunks = [offset, ..],
 ---       expired = [name, number, ..], forgotten = [name, ..], grace = g }
 ---
---- Deadlines in a record are wall-clock times. Format 1 has no `l`, `e`, `g` or chunks.
+--- Deadlines in a record are wall-clock times.
 ---
 ---   - `w` is the wall clock when the record was written.
 ---   - `l` is the maximum number of seconds by which that clock was behind the cluster's, if known.
@@ -103,6 +103,17 @@ function Log:read_chunk(offset)
   return entries[1][2], bytes
 end
 
+-- Migrates a record of format 1, which release 0.10.0 wrote. It lacks only fields that are optional
+-- in format 2: `lag`, `earliest`, `grace` and `chunks`. The next compaction replaces it on disk.
+---@param record any
+---@return any
+local function migrate(record)
+  if type(record) == "table" and record.format == 1 then
+    record.format = FORMAT
+  end
+  return record
+end
+
 --- Calls a function for each complete record, in order.
 ---@param take fun(record: hearsay.crdt.map.log.Record, bytes: integer)
 function Log:replay(take)
@@ -124,9 +135,9 @@ function Log:replay(take)
     table.insert(parts, part)
     done = before + #part
     if done == total then
-      local record = json.decode(text_parts.join(parts))
+      local record = migrate(json.decode(text_parts.join(parts)))
       parts = {}
-      if type(record) ~= "table" or record.format ~= FORMAT and record.format ~= 1 then
+      if type(record) ~= "table" or record.format ~= FORMAT then
         error(self.file .. " has a map in a newer format, or the state of another type", 0)
       end
       take(record, total)

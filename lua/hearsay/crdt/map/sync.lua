@@ -22,8 +22,7 @@
 ---                  A delta, which is either pushed or the answer to a pull.
 ---
 --- `owners` is a hash for hearsay.crdt.map.retirement, and `wall_ms` is the wall clock for
---- hearsay.crdt.map.clocks. Release 0.10.0 sends no `owners`, and such a peer gets neither `needs`
---- nor chunks.
+--- hearsay.crdt.map.clocks.
 ---
 --- A node keeps a lower bound of each peer's version vector. It pushes its own changes to the peer
 --- right away if the delta is small. For all other changes it only sends an offer. The peer pulls
@@ -111,7 +110,7 @@ function map_sync.start(map, name, window)
     end
   end)
   own.on(name .. "_offer", { token = "integer", life = "string", digest = "integer", at = "number",
-    is_reply = "boolean?", owners = "integer?", wall_ms = "integer?",
+    is_reply = "boolean?", owners = "integer", wall_ms = "integer?",
   }, function(msg)
     if not self.peers[msg.src] then
       return nil, errors.new("malformed_request", name .. ": only nodes of this cluster send it")
