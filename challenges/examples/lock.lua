@@ -10,8 +10,7 @@ local errors = require "hearsay.errors"
 local node = require "hearsay"
 local raft = require "hearsay.raft"
 
--- With `extend`, no renewal shortens a lease. Only an upgrade from 0.10.0 needs false.
-local policy = node.parameters({ snapshot = 1000, extend = true }, ...) -- `snapshot` counts entries
+local policy = node.parameters({ snapshot = 1000 }, ...) -- `snapshot` counts entries
 node.worth_trying({ snapshot = { 3, 20 } })
 
 local state = { holders = {}, last_token = 0 } -- `holders` has the token of each lock that is held
@@ -33,7 +32,8 @@ local function apply(op)
     return { type = "release_ok" }
   end
   state.holders[op.name] = holder
-  local ends_at = op.extend and group:time() + op.seconds -- older operations keep their meaning
+  -- No renewal shortens a lease, except a stored one without `extend`, which must replay alike.
+  local ends_at = op.extend and group:time() + op.seconds
   if op.kind == "acquire" or not ends_at or ends_at >= (ends[op.name] or 0) then
     state.ends, ends[op.name] = ends, ends_at or nil
     group:schedule(op.name, op.seconds, { kind = "release", name = op.name, token = holder })
@@ -52,7 +52,7 @@ local function change(msg)
     return nil, errors.new("malformed_request", "a lease lasts more than 0 and up to 86400 seconds")
   end
   return group:change({ kind = body.type, name = body.name, token = body.token,
-    seconds = body.seconds, extend = policy.extend })
+    seconds = body.seconds, extend = true })
 end
 
 node.on("acquire", { name = "string", seconds = "number" }, change)

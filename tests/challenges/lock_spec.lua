@@ -1,3 +1,4 @@
+local shell = dofile("tests/helpers/shell.lua")
 local testing = require "hearsay.testing"
 
 describe("the lock example", function()
@@ -16,11 +17,11 @@ describe("the lock example", function()
     assert.truthy(ask("acquire", 1))
   end)
 
-  it("replays earlier renewals as they were applied", function()
-    local function start(extend)
-      return testing.start("challenges/examples/lock.lua", { args = { extend = extend } })
-    end
-    local before, nodes = start(false), start(true)
+  it("replays stored renewals without `extend` as they were applied", function()
+    local path = "challenges/examples/lock.lua"
+    local source, count = shell.read(path):gsub("extend = true", "extend = false")
+    assert.equal(1, count)
+    local before, nodes = testing.start(source), testing.start(path)
     assert(before:ask("n0", { type = "acquire", name = "a", seconds = 8 }))
     assert(before:ask("n0", { type = "renew", name = "a", seconds = 1, token = 1 }))
     before:run(2)
