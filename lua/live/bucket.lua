@@ -9,8 +9,7 @@
 --     SERVICE.long.HASH  where that subject would be too long: the key, a line feed, the value
 --     lin-tso.ts         empty; its revision is the timestamp
 --
--- An empty value marks a key that was read but never written. Format 1 had no `format` key and no
--- long keys, so a bucket of format 1 is upgraded by just adding `format`.
+-- An empty value marks a key that was read but never written.
 --
 -- Requests must be linearizable, but a read may be stale, since a deposed NATS leader can still
 -- answer. So every request, even a read, ends with a write that is conditional on the revision that
@@ -28,7 +27,7 @@ local token = require "live.token"
 
 local FORMAT = 2
 local NONE = ""
-local SUBJECT_BYTES = 511 -- format 1 stored a key unhashed if its subject had at most this length
+local SUBJECT_BYTES = 511 -- a key is stored unhashed if its subject has at most this length
 local HEADROOM = 2048 -- bytes of a message that are left for headers, or for a reply's envelope
 local FIRST_TRIES = 10 -- new servers must elect a leader first
 local PAUSE = 0.3 -- seconds between two tries
@@ -84,7 +83,8 @@ function Bucket:get(name, is_blind)
     .. "limit on open files"):format(self.name)
 end
 
---- Reads the key `format`, and creates it with a new bucket id if it is missing.
+--- Reads the key `format`, and creates it with a new bucket id if it is missing. That also migrates
+--- a bucket of format 1, which differs only in having no `format` key and no long keys.
 ---@return string? text
 ---@return string? why
 function Bucket:read_format()

@@ -1,8 +1,8 @@
 --- A host's claim on a node id: see invariants 1 and 2 of live.host.
 --
--- The key `seat.ID` in the bucket names the holder as MACHINE-PID-RANDOM.DISK. Up to 0.8.0 it was
--- MACHINE-PID. A process subscribes to its name first, so a holder is gone if its name has no
--- subscriber. A server may have lost its values, so an id that answers a probe is not free either.
+-- The key `seat.ID` in the bucket names the holder as MACHINE-PID-RANDOM.DISK. A process subscribes
+-- to its name first, so a holder is gone if its name has no subscriber. A server may have lost its
+-- values, so an id that answers a probe is not free either.
 -- @module live.claim
 
 local live = require "live.core"
@@ -18,7 +18,7 @@ local STATUS = { type = "live_status" }
 ---@field name? string nil if the id was never held
 ---@field revision integer
 ---@field machine? string
----@field disk? string nil up to 0.8.0
+---@field disk? string nil if the claim names none
 
 ---@class live.Claim
 ---@field bucket live.Bucket
@@ -72,6 +72,16 @@ function Claim:listen()
   return ok or nil, not ok and "NATS: " .. why or nil, true
 end
 
+-- Splits a holder's name. This also migrates a claim of release 0.8.0 or earlier, which is
+-- MACHINE-PID and names no disk. The next holder overwrites it in today's form.
+---@param name string
+---@return string? machine
+---@return string? disk
+local function parse_name(name)
+  local on, disk = name:match("^(.*)%-%d+%-%x+%.(%x+)$")
+  return on or name:match("^(.*)%-"), disk
+end
+
 --- Reads who held an id last.
 ---@param id string
 ---@return live.Holder?
@@ -83,8 +93,8 @@ function Claim:holder(id)
   elseif not name then
     return { revision = 0 }
   end
-  local on, disk = name:match("^(.*)%-%d+%-%x+%.(%x+)$")
-  return { name = name, revision = revision, disk = disk, machine = on or name:match("^(.*)%-") }
+  local on, disk = parse_name(name)
+  return { name = name, revision = revision, disk = disk, machine = on }
 end
 
 --- Checks the bucket, and then reads who held an id last.
@@ -136,9 +146,8 @@ end
 ---@return live.Outcome
 ---@return string? detail who has it, or what failed
 function Claim:take(id, holder, disk, may_evict)
-  may_evict = may_evict and holder.disk ~= nil -- a holder of 0.8.0 or earlier has no lease
   local presence = self:probe(holder.name, may_evict and LEASE + 1 or nil)
-  if presence == "silent" and not may_evict and holder.disk and self:is_watched() then
+  if presence == "silent" and not may_evict and self:is_watched() then
     return self:take(id, holder, disk, true)
   elseif presence == "here" then
     return "taken", holder.machine

@@ -4,8 +4,8 @@
 --     store/live/CLUSTER/ID.claim   {"disk": .., "bucket": ..}, locked while a host runs
 --
 -- ID.claim is the claim file. It holds the disk id of this copy of the node's data, and the id of
--- the bucket that holds the claim. live.host explains these terms. Folders of release 0.8.0 and
--- earlier have no claim file.
+-- the bucket that holds the claim. live.host explains these terms. A folder may lack its claim
+-- file: live.id_rules decides whether a host may use it, and the host then writes the file.
 --
 -- A program with `--data DIR` keeps its files in DIR, so its folder here stays empty. If that
 -- program is a script and the working directory is read-only, the claim files are in

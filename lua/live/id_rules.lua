@@ -85,9 +85,10 @@ end
 --- with a claim file, then folders with data, then empty folders. Replaced folders with data come
 --- last, so that the host can say why it refuses them.
 --
--- Up to release 0.8.0, a machine could take a different id at each start, and each id left a folder
--- without a claim file. If there are several such folders, we cannot know which is current, unless
--- the whole cluster has run on this machine.
+-- This also migrates the folders of release 0.8.0 and earlier, which have no claim file until a
+-- host takes them. In those releases a machine could take a different id at each start, and each id
+-- left a folder. If there are several such folders, we cannot know which is current, unless the
+-- whole cluster has run on this machine.
 ---@param all live.IdFacts[] the facts about each id of the cluster
 ---@param keeps_data boolean
 ---@param machine string the name of this machine

@@ -13,10 +13,7 @@ local releases = require "live.releases"
 
 local GREETING = 1 -- seconds between two greetings to a missing host
 
-local peers = {
-  RELEASE = command_line.node().version,
-  UNNAMED_RELEASE = "0.8.0 or earlier", -- those releases send no version in their greetings
-}
+local peers = { RELEASE = command_line.node().version }
 
 ---@class live.Peers
 ---@field claim live.Claim
@@ -37,13 +34,29 @@ local peers = {
 local Peers = {}
 Peers.__index = Peers
 
+-- Migrates a bucket of release 0.8.0 or earlier, which has no key `formed`, and claims without a
+-- disk id. Its cluster has formed if every id has a claim. Peers:tick then writes the key.
+---@param claim live.Claim
+---@param count integer the value of --nodes
+---@return integer? size 0 if the cluster has not formed
+---@return string? why
+local function migrate_formed(claim, count)
+  local has_old_claim = false
+  for i = 0, count - 1 do
+    local holder, why = claim:holder("n" .. i)
+    if not holder or not holder.name then
+      return holder and 0, why
+    end
+    has_old_claim = has_old_claim or not holder.disk
+  end
+  return has_old_claim and count or 0
+end
+
 --- Returns the number of nodes with which the cluster has formed, or 0 if it has not formed.
 ---
 --- If a minority of the nodes was started as a smaller cluster, `formed` holds the smaller size and
 --- `left.N` records the full size. A host that is started with the full size again gets that size,
 --- so it does not wait for the minority.
----
---- Releases up to 0.8.0 did not write `formed`. Such a cluster has formed if every id has a claim.
 ---@param claim live.Claim
 ---@param count integer the value of --nodes
 ---@return integer?
@@ -63,15 +76,7 @@ function peers.formed_size(claim, count)
   elseif why then
     return nil, why
   end
-  local has_old_claim = false
-  for i = 0, count - 1 do
-    local holder, reason = claim:holder("n" .. i)
-    if not holder or not holder.name then
-      return holder and 0, reason
-    end
-    has_old_claim = has_old_claim or not holder.disk
-  end
-  return has_old_claim and count or 0
+  return migrate_formed(claim, count)
 end
 
 ---@param claim live.Claim
@@ -100,11 +105,10 @@ end
 ---@param src string
 ---@param body table
 function Peers:receive_greeting(src, body)
-  if self.releases[src] == nil then
+  if self.releases[src] == nil or type(body.release) ~= "string" then
     return
   end
-  local release = type(body.release) == "string" and body.release:sub(1, 40)
-    or peers.UNNAMED_RELEASE
+  local release = body.release:sub(1, 40)
   if release ~= peers.RELEASE and release ~= self.releases[src] then
     local news = releases.can_mix({ release, peers.RELEASE }) and "an upgrade is under way"
       or "warning: mixed releases may lose data"

@@ -8,7 +8,7 @@ local machine = require "hearsay.machine"
 local token = require "live.token"
 
 local COUNT = 24 -- requests; if a third are lost, all 24 are answered once in 17,000 tries
-local REQUEST = '{"type":"live_status"}' -- the lin-tso of release 0.11.0 answers with a timestamp
+local REQUEST = '{"type":"live_status"}'
 
 local probes = {}
 

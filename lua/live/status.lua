@@ -5,7 +5,6 @@ local clusters = require "live.cluster"
 local json = require "hearsay.json"
 local kinds = require "sim.base.kinds"
 local machine = require "hearsay.machine"
-local peers = require "live.peers"
 local probes = require "live.probes"
 local releases = require "live.releases"
 local streams = require "live.stream"
@@ -45,7 +44,8 @@ local status = {
 local function read_answer(text)
   local answer = json.decode(text)
   local is_status = type(answer) == "table" and answer.type == "live_status_ok"
-  if is_status and type(answer.node_id) == "string" and json.is_array(answer.node_ids) then
+  if is_status and type(answer.node_id) == "string" and json.is_array(answer.node_ids)
+    and type(answer.state) == "string" and type(answer.release) == "string" then
     return answer
   end
   return nil
@@ -146,8 +146,7 @@ local function collect(cluster, seconds)
     local id = "n" .. i - 1
     local node = answers[id] or { node_id = id, state = "unreachable", is_ready = false }
     if answers[id] then
-      node.state = node.state or node.is_ready and "ready" or "starting"
-      node.release, node.cluster_size = node.release or peers.UNNAMED_RELEASE, #node.node_ids
+      node.cluster_size = #node.node_ids
       node.type, node.node_ids, node.has_run = nil, nil, nil
     end
     if not node.is_ready then

@@ -9,7 +9,7 @@ describe("a claim of live", function()
     return claim:take("n0", claim:holder("n0"), "d2", may_evict)
   end
 
-  it("names the machine, the process and the disk, under the key of earlier releases", function()
+  it("names the machine, the process and the disk, and reads a stored claim without a disk", function()
     local claim = world:claim("n0")
     assert.equal("my-vm-7-f1.d1", world.values["seat.n0"])
     assert.same({ name = "my-vm-7-f1.d1", revision = 2, machine = "my-vm", disk = "d1" },
@@ -23,8 +23,6 @@ describe("a claim of live", function()
 
   it("invariant 2: under a watcher, takes a silent holder's id after its lease", function()
     world.presence["nobody.here"] = "silent"
-    world:hold("n0", nil, "silent")
-    assert.equal("silent", (take(false)))
     world:hold("n0", "d1", "ready")
     local began = world.now
     assert.same({ "taken", began }, { take(false), world.now })
@@ -58,9 +56,11 @@ describe("a claim of live", function()
     assert.is_true(world.now - began > world:require("live.claim").LEASE)
   end)
 
-  it("does not evict a holder of 0.8.0, which has no lease", function()
+  it("under a watcher, replaces a stored claim without a disk", function()
+    world.presence["nobody.here"] = "silent"
     world:hold("n0", nil, "silent")
-    assert.equal("silent", (take(true)))
+    assert.equal("ours", take(false))
+    assert.matches("%.d2$", world.values["seat.n0"])
   end)
 
   it("takes an id at once if its holder is gone", function()

@@ -150,10 +150,15 @@ describe("the peers of live", function()
   end)
 
   it("warn once of another release", function()
-    peers:receive_greeting("n1", {})
-    peers:receive_greeting("n1", {})
-    assert.same({ "warning: mixed releases may lose data: n1 runs 0.8.0 or earlier, and this node "
+    receive("n1", { release = "99.0.0" })
+    receive("n1", { release = "99.0.0" })
+    assert.same({ "warning: mixed releases may lose data: n1 runs 99.0.0, and this node "
       .. release }, world.said)
+  end)
+
+  it("ignore a greeting without a release", function()
+    peers:receive_greeting("n1", { formed = 3 })
+    assert.same({ { "n1", "n2" }, false, {} }, { peers:missing(), peers.is_formed, greetings })
   end)
 
   it("take the next release for an upgrade", function()

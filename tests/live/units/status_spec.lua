@@ -2,12 +2,12 @@ local json = require "hearsay.json"
 local worlds = dofile("tests/live/units/world.lua")
 
 describe("live status", function()
-  -- Returns its output and exit status. A node without a release does not answer.
+  -- Returns its output and exit status. A node that is not listed does not answer.
   local function status_of(releases, opts)
     local world, answers, out = worlds.new(), {}, nil
     for id, release in pairs(releases) do
       table.insert(answers, json.encode({ type = "live_status_ok", node_id = id, is_ready = true,
-        node_ids = { "n0", "n1", "n2" }, release = release }))
+        node_ids = { "n0", "n1", "n2" }, state = "ready", release = release or nil }))
     end
     local connection = world.modules["live.core"].connect()
     connection.next = function() return table.remove(answers) end
@@ -45,5 +45,11 @@ describe("live status", function()
     assert.equal(1, status)
     assert.matches("mixed releases may lose data: 0.11.0 on n0", out)
     assert.not_matches("upgrade", out)
+  end)
+
+  it("does not count an answer without a release", function()
+    local out, status = status_of({ n0 = "1.0.0", n1 = false, n2 = "1.0.0" }, {})
+    assert.equal(1, status)
+    assert.matches("n1 is unreachable", out)
   end)
 end)
