@@ -1,14 +1,25 @@
--- Reads version 1 of Raft's disk format. It differs from version 2 (hearsay.raft.log) in four ways:
+-- Migrates the records of raft.log to version 3, which hearsay.raft.log describes.
+--
+-- Version 2, which releases up to 0.8.0 wrote, may lack the version record. A snapshot record has
+-- the whole text in place of {offset, size, time_us}; hearsay.raft.snapshot_migration reads that
+-- text. Version 1 has no version record, and differs from version 2 in four more ways:
 --
 --     ["start", session]        is written at each start of the server
 --     ["term", term, null]      null, not false, stands for no vote
 --     a command                 is [origin, session, number, floor, operation]
 --     a snapshot's text         is {state, sessions}
 --
--- The journal is not rewritten. Records of version 2 follow the old ones, which are converted at
--- each start until a snapshot replaces them. So a kill at any moment loses nothing.
+-- The journal is not rewritten. Today's records follow the old ones, which are converted at each
+-- start until a snapshot replaces them. So a kill at any moment loses nothing.
+--
+-- Entries keep their form, since other servers have the same ones. Those of version 2 have no
+-- session, and those of release 0.9.0 and earlier have no time.
 
+local flow = require "hearsay.flow"
 local json = require "hearsay.json"
+local text_parts = require "hearsay.internal.text_parts"
+
+local log_migration = {}
 
 ---@class raft.OldSession
 ---@field session integer
@@ -80,7 +91,7 @@ end
 --- all later requests.
 ---@param records any[][] records of version 1, possibly followed by records of version 2
 ---@return any[][]
-return function(records)
+local function from_version_1(records)
   local count = 0
   while records[count + 1] and records[count + 1][1] ~= "version" do
     count = count + 1
@@ -103,3 +114,46 @@ return function(records)
   table.insert(converted, { "entries", state.first, entries })
   return table.move(records, count + 1, #records, #converted + 1, converted)
 end
+
+--- Returns all records in the form of version 2 or later.
+---@param next_record fun(): any[]?
+---@return any[][]
+local function read_all(next_record)
+  local records, is_version_1 = {}, false
+  for record in next_record do
+    table.insert(records, record)
+    is_version_1 = is_version_1 or record[1] == "start"
+  end
+  return is_version_1 and from_version_1(records) or records
+end
+
+--- Replays the records of a journal that does not begin with today's version. Writes nothing.
+---@param log raft.Log a log that has no journal yet
+---@param next_record fun(): any[]? returns the journal's records in order
+---@return string? text the text of the log's snapshot, if `store_snapshot` must still store it
+function log_migration.replay(log, next_record)
+  local text
+  for _, record in ipairs(read_all(next_record)) do
+    local kind, first, term, place = table.unpack(record)
+    if kind == "snapshot" then
+      text = type(place) == "string" and place or nil
+      log:record(kind, first, term, text and { offset = 0, size = 0 } or place)
+    elseif kind ~= "version" or first ~= 2 then
+      log:record(table.unpack(record))
+    end
+  end
+  return text
+end
+
+--- Stores the log's snapshot in pieces, and drops the old records.
+---@param log raft.Log
+---@param text string the result of `replay`
+function log_migration.store_snapshot(log, text)
+  local draft = log.snapshots:begin(log.snapshot.index, log.snapshot.term, 0)
+  while draft.size < #text do
+    log.snapshots:add(text_parts.at(text, draft.size, flow.limit()))
+  end
+  log:compact(draft)
+end
+
+return log_migration

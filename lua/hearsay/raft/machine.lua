@@ -443,11 +443,12 @@ function Machine:save()
 end
 
 -- Whether to check that the script has kept the data of the snapshot. The simulator has its own
--- check, version 2 has its state in the head, and a script's own `state` allows only one reader.
+-- check, a migrated snapshot is not stored in lines, and a script's own `state` allows only one
+-- reader.
 local function should_check(self, head)
   local log = self.server.log
   return log.rescue and log.snapshot.index > self.applied and not self.agreement
-    and not head.origins and (self.state.has_one_part or not self.reader)
+    and not head.is_migrated and (self.state.has_one_part or not self.reader)
 end
 
 -- Replaces the state by the snapshot of the log. Gives way to a later load.

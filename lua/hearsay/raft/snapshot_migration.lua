@@ -1,21 +1,27 @@
--- Reads a hearsay.raft.map from a snapshot in version 2 of Raft's disk format, which stores the
--- whole snapshot in one line: {"origins":{..},"state":{..}}. Decoding a large map at once would
--- take twice the map's memory, so this module splits the line into several JSON objects.
+-- Migrates a snapshot's text from version 2 of Raft's disk format, which releases up to 0.8.0
+-- wrote. The text is converted each time it is loaded, until the next snapshot replaces it.
+--
+-- Version 2 stores the whole snapshot in one line: {"origins":{..},"state":..}. Decoding a large
+-- hearsay.raft.map at once would take twice the map's memory, so a map is split into several parts.
+--
+-- Version 2 has no sessions. Instead `origins` maps each server to {floor, applied = {["number"] =
+-- true}}. We treat all of its requests as belonging to session 0.
 
 local json = require "hearsay.json"
-local raft_origins = require "hearsay.raft.origins"
 
-local START, BORDER = '{"origins":', ',"state":{'
+local BORDER = ',"state":'
 local PART_BYTES = 64 << 10
 local TRIES = 8 -- how many commas to try as a split point before doubling the part's size
 
----@class raft.OldMapText
+---@class raft.OldText
 ---@field snapshots raft.Snapshots
 ---@field snapshot raft.Snapshot
 ---@field position integer The number of bytes read from the snapshot.
 ---@field text string The bytes that have been read but not yet returned in a line.
 local Text = {}
 Text.__index = Text
+
+local snapshot_migration = {}
 
 --- Reads until `text` has at least this many bytes, or the snapshot ends. Returns whether the
 --- snapshot has unread bytes.
@@ -53,6 +59,16 @@ function Text:cut(from)
   end
 end
 
+--- Returns the rest of the state, without the brace that closes the snapshot.
+---@return string? text nil if nothing is left
+function Text:rest()
+  self:fill(self.snapshot.size)
+  local rest = self.text:match("^(.*)}")
+  self.text = ""
+  return rest
+end
+
+--- Returns the next members of a map as a JSON object. `text` must begin with a member.
 ---@return string? line
 function Text:next_part()
   local bytes = PART_BYTES
@@ -63,30 +79,56 @@ function Text:next_part()
     end
     bytes = 2 * bytes
   end
-  local rest = self.text ~= "" and "{" .. self.text:sub(1, -2) or nil
-  self.text = ""
-  return rest
+  local rest = self:rest()
+  return rest and "{" .. rest
 end
 
---- Returns an iterator over the lines of a version 2 snapshot, converted to the current format.
---- Returns nil if it does not recognize the snapshot.
+--- Takes everything before the state off `text`, and returns the origins. A snapshot has no state
+--- if `save` returned nil.
+---@return table<string, {floor: integer, applied: table<string, true>}>
+function Text:take_origins()
+  local has_more, border
+  repeat
+    has_more = self:fill(#self.text + PART_BYTES)
+    border = self.text:find(BORDER, 1, true)
+  until border or not has_more
+  local head = border and self.text:sub(1, border - 1) .. "}" or self.text
+  self.text = border and self.text:sub(border + #BORDER) or ""
+  return assert(json.decode(head)).origins
+end
+
+--- Converts `origins` to the rows that sessions.new in hearsay.raft.sessions takes.
+---@param origins table<string, {floor: integer, applied: table<string, true>}>
+---@return any[][]
+local function sessions_of(origins)
+  local rows = {}
+  for origin, known in pairs(origins) do
+    local numbers = {}
+    for number in pairs(known.applied) do
+      table.insert(numbers, tonumber(number))
+    end
+    table.insert(rows, { origin, 0, 0, known.floor, numbers })
+  end
+  return rows
+end
+
+--- Opens a snapshot of version 2, and returns its contents in today's form.
 ---@param snapshots raft.Snapshots
 ---@param snapshot raft.Snapshot
----@return (fun(): string?)?
-return function(snapshots, snapshot)
+---@param is_map boolean whether the script's state is a hearsay.raft.map
+---@return raft.SnapshotHead head
+---@return fun(): string? next_line returns each part of the state as JSON
+---@return boolean has_parts
+function snapshot_migration.open(snapshots, snapshot, is_map)
   local self = setmetatable({ snapshots = snapshots, snapshot = snapshot, position = 0, text = "" },
     Text)
-  self:fill(PART_BYTES)
-  local border = self.text:sub(1, #START) == START and self.text:find(BORDER, 1, true)
-  local origins = border and json.decode(self.text:sub(#START + 1, border - 1))
-  if not origins then
-    return nil
+  local head = { sessions = sessions_of(self:take_origins()), is_migrated = true }
+  self:fill(1)
+  if is_map and self.text:find("^{") then
+    self.text = self.text:sub(2)
+    return head, function() return self:next_part() end, true
   end
-  local head = json.encode({ sessions = json.array(raft_origins(origins)) }) ---@type string?
-  self.text = self.text:sub(border + #BORDER)
-  return function()
-    local line = head or self:next_part()
-    head = nil
-    return line
-  end
+  return head, function() return self:rest() end, self.text ~= ""
 end
+
+return snapshot_migration

@@ -19,10 +19,10 @@ local PAUSE = 0.001 -- seconds between two steps
 ---@class raft.SnapshotHead
 ---@field sessions any[][] The result of Sessions:save.
 ---@field schedule? raft.Scheduled[]
----@field ties? raft.Ties The schedule's tie-breaking rule. Release 0.10.0 omits it, which means
----  "call".
+---@field ties? raft.Ties The schedule's tie-breaking rule; omitted means "call".
 ---@field version? integer The version of the group's data; omitted if it is 0.
 ---@field script? string The hash of the script that wrote the snapshot, if the server is durable.
+---@field is_migrated? true The stored text has an older format. This field is never stored.
 
 local snapshot_text = {}
 
@@ -87,26 +87,43 @@ function snapshot_text.write(server, draft, head, state)
   return true
 end
 
--- Whether a snapshot may be in version 2 of the disk format. The version of our own log does not
--- tell us, because the snapshot may come from another server. But the keys are sorted, so a version
--- 2 snapshot begins with "origins", a key that no later header has.
+-- Whether a snapshot needs hearsay.raft.snapshot_migration. The version of our own log does not
+-- tell us, because the snapshot may come from another server. But the keys are sorted, so such a
+-- snapshot begins with "origins", a key that today's header does not have.
 ---@param snapshots raft.Snapshots
 ---@param snapshot raft.Snapshot
 ---@return boolean
-local function may_be_old(snapshots, snapshot)
-  local start = snapshots:read(snapshot, 0):sub(1, #OLD_START)
-  return start == OLD_START:sub(1, #start)
+local function is_old(snapshots, snapshot)
+  local start = ""
+  for piece in snapshots:pieces_of(snapshot) do
+    start = start .. piece:sub(1, #OLD_START - #start)
+    if #start == #OLD_START then
+      break
+    end
+  end
+  return start == OLD_START
+end
+
+---@param snapshots raft.Snapshots
+---@param snapshot raft.Snapshot
+---@param is_map boolean whether the script's state is a hearsay.raft.map
+---@return raft.SnapshotHead head
+---@return fun(): string? next_line returns each part of the state as JSON
+---@return boolean has_parts
+local function open(snapshots, snapshot, is_map)
+  if is_old(snapshots, snapshot) then
+    return require("hearsay.raft.snapshot_migration").open(snapshots, snapshot, is_map)
+  end
+  local next_line = snapshots:lines(snapshot)
+  local first = assert(next_line())
+  return assert(json.decode(first)), next_line, #first < snapshot.size
 end
 
 --- Returns the version of the group's data in the log's snapshot, or 0 if it has none.
 ---@param log raft.Log
 ---@return integer
 function snapshot_text.version(log)
-  local snapshots, snapshot = log.snapshots, log.snapshot
-  if snapshot.index == 0 or snapshots:read(snapshot, 0):sub(1, #OLD_START) == OLD_START then
-    return 0
-  end
-  return assert(json.decode((assert(snapshots:lines(snapshot)())))).version or 0
+  return log.snapshot.index > 0 and open(log.snapshots, log.snapshot, false).version or 0
 end
 
 --- Replaces the script's state with the contents of a snapshot.
@@ -117,18 +134,9 @@ end
 ---  is nil, the snapshot is read without pauses
 ---@return raft.SnapshotHead? head the header; nil if `goes_on` stopped the load
 function snapshot_text.read(snapshots, snapshot, state, goes_on)
-  local next_line, bytes = snapshots:lines(snapshot), 0
-  if state.is_map and may_be_old(snapshots, snapshot) then
-    next_line = require("hearsay.raft.snapshot_migration")(snapshots, snapshot) or next_line
-  end
-  local first = assert(next_line())
-  local head = assert(json.decode(first))
-  state:clear(head.origins ~= nil or #first < snapshot.size)
-  if head.origins then -- version 2 stores the whole snapshot in one line
-    head.sessions = require("hearsay.raft.origins")(head.origins)
-    dispatch.next_slice(true)
-    state.own:add(head.state)
-  end
+  local head, next_line, has_parts = open(snapshots, snapshot, state.is_map)
+  local bytes = 0
+  state:clear(has_parts)
   for line in next_line do
     state:add(line)
     bytes = bytes + #line

@@ -9,7 +9,7 @@ describe("a claim of live", function()
     return claim:take("n0", claim:holder("n0"), "d2", may_evict)
   end
 
-  it("names the machine, the process and the disk, and reads a stored claim without a disk", function()
+  it("names the machine, the process and the disk, and reads a claim without a disk", function()
     local claim = world:claim("n0")
     assert.equal("my-vm-7-f1.d1", world.values["seat.n0"])
     assert.same({ name = "my-vm-7-f1.d1", revision = 2, machine = "my-vm", disk = "d1" },

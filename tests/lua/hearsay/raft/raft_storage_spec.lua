@@ -238,7 +238,7 @@ describe("stored state", function()
 
   it("of version 2 knows the requests that its snapshot has applied", function()
     local text = json.encode({ state = { "a" },
-      origins = { n0 = { floor = 5, applied = { ["6"] = true } } } })
+      origins = { n0 = { floor = 5, applied = { ["6"] = true } } } }, true)
     local nodes = start_from({ { "version", 2 }, { "snapshot", 1, 1, text }, { "term", 1, "n0" },
       { "entries", 2, { { 1, { "n0", 6, 5, "a" } }, { 1, { "n0", 5, 5, "b" } } } } }, 1)
     for _ = 1, 2 do

@@ -280,8 +280,7 @@ describe("the text of Raft's state", function()
   end)
 
   it("of a map is read back from a snapshot of today, or of version 2", function()
-    for _, text in ipairs({ '{"sessions":[]}\n{"k":1}\n', '{"origins":{},"state":{"k":1}}',
-      '{"origins":{}, "state": {"k":1}}' }) do
+    for _, text in ipairs({ '{"sessions":[]}\n{"k":1}\n', '{"origins":{},"state":{"k":1}}' }) do
       local host, server = bench.follower({}, bench.MAP)
       host:part(5, text)
       assert.equal(1, server.options.state:get("k"))
