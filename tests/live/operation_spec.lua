@@ -338,12 +338,13 @@ describe("a host of ./live", function()
       cluster:insist("n0", { type = "measure", name = name, value = 1 })
     end
     host:said("a client wrote: hearsay: measure a = 1")
+    host:said("To record it, call node.measure")
     local names = {}
     for name in cluster:live("status", "--prometheus --timeout 300").out
       :gmatch('\nhearsay_measure{[^\n]*name="([^\n]*)"}') do
       table.insert(names, name)
     end
-    assert.same({ "printed", "shard=1 = 2", "x?", "x? (2)", "x? (3)" }, names)
+    assert.same({ "shard=1 = 2", "x?", "x? (2)", "x? (3)" }, names)
     assert.not_matches("[\30\31]", host:log())
   end)
 

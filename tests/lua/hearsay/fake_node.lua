@@ -8,7 +8,7 @@
 
 local json = require "hearsay.json"
 
-local FRESH = { "^flow", "^gossip%.link", "^gossip%.reconcile", "^compat%.link",
+local FRESH = { "^flow", "^gossip%.link", "^gossip%.reconcile",
   "^internal%.channel$", "^internal%.own$" }
 local PLACES = { n0 = 1, n1 = 2, n2 = 3, n3 = 4 }
 

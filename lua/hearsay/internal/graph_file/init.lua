@@ -1,7 +1,6 @@
 --- Reads a graph from a text file: an edge list, arrows, a matrix, an adjacency list, a table of
 --- neighbours, or JSON. The format is detected from the content, and notes tell the user how the
---- file was interpreted. A line that can be read but may be a mistake gets a warning and no error,
---- since a file that an earlier release has read must keep working.
+--- file was interpreted. A line that can be read but may be a mistake gets a warning and no error.
 
 local adjacency = require "hearsay.internal.graph_file.adjacency"
 local arrows = require "hearsay.internal.graph_file.arrows"

@@ -2,8 +2,7 @@
 -- patterns. The tests are `specs` (lua_trial.lua) or `programs` (c_trial.lua).
 
 return {
-  { name = "link", files = "lua/hearsay/gossip/link.lua lua/hearsay/gossip/link/*.lua "
-    .. "lua/hearsay/compat/link.lua",
+  { name = "link", files = "lua/hearsay/gossip/link.lua lua/hearsay/gossip/link/*.lua",
     specs = "tests/lua/hearsay/gossip/link_*_spec.lua" },
   { name = "flow", files = "lua/hearsay/flow.lua lua/hearsay/flow/*.lua",
     specs = "tests/lua/hearsay/flow*_spec.lua" },

@@ -1,20 +1,19 @@
 --- Supports links whose messages a script handles itself, without `link.on`. The peer then sends no
 --- `link_ack`, which flow control and repair both need. So each message simply carries all
 --- unconfirmed values, up to the size limit of the transport.
--- @module hearsay.compat.link
 
 local flow = require "hearsay.flow"
 local json = require "hearsay.json"
 local senders = require "hearsay.gossip.link.sender"
 
-local old = {}
+local unpaced = {}
 
 --- Returns the values for the next message, and writes the range of set versions that they cover to
 --- `body.from` and `body.version`.
 ---@param sender hearsay.gossip.Sender
 ---@param body table
 ---@return any[] values senders.NO_VALUES if there are none
-function old.take_unconfirmed(sender, body)
+function unpaced.take_unconfirmed(sender, body)
   local confirmed, capacity = sender.flow.confirmed, flow.capacity()
   body.from = confirmed
   while sender.confirmed < #sender.set do
@@ -31,4 +30,4 @@ function old.take_unconfirmed(sender, body)
   return senders.NO_VALUES
 end
 
-return old
+return unpaced

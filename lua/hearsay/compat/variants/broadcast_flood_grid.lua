@@ -1,2 +1,0 @@
--- Replaced by challenges/broadcast_3b.lua with --topology grid.
-require("hearsay.compat.broadcast")({ policy = "flood" }, "grid")
