@@ -55,7 +55,7 @@ struct slice bind_check_slice(lua_State *L, int argument)
   return s;
 }
 
-void bind_warn(lua_State *L, const char *where, int argument, const char *expected)
+void bind_refuse(lua_State *L, const char *where, int argument, const char *expected)
 {
   state_require(L, "hearsay.internal.expect"); // expect
   lua_getfield(L, -1, "that");
@@ -64,7 +64,6 @@ void bind_warn(lua_State *L, const char *where, int argument, const char *expect
   lua_pushstring(L, expected);
   lua_pushvalue(L, argument);
   lua_call(L, 4, 0);
-  lua_pop(L, 1);
 }
 
 int64_t bind_check_duration_us(lua_State *L, int argument)

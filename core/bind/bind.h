@@ -42,8 +42,8 @@ int bind_push_result(lua_State *L, int result, const struct error *e);
 
 struct slice bind_check_slice(lua_State *L, int argument);
 
-/* Warns of an argument that the function `where` may ignore: see hearsay.internal.expect. */
-void bind_warn(lua_State *L, const char *where, int argument, const char *expected);
+/* Refuses an argument that the function `where` would ignore: see hearsay.internal.expect. */
+void bind_refuse(lua_State *L, const char *where, int argument, const char *expected);
 
 /* The set behind a hearsay.seen. */
 struct seen *bind_check_seen(lua_State *L, int argument);

@@ -269,7 +269,7 @@ static int wait(lua_State *L)
     return lua_yieldk(L, 0, 0, end_wait);
   }
   if (lua_toboolean(L, 2))
-    bind_warn(L, "condition:wait", 2, "seconds");
+    bind_refuse(L, "condition:wait", 2, "seconds");
   task_wait_in(t, q);
   return lua_yield(L, 0);
 }

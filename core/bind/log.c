@@ -519,7 +519,7 @@ static void release(lua_State *L, struct logs *l)
 static int new_logs(lua_State *L)
 {
   if (lua_type(L, 1) == LUA_TSTRING)
-    bind_warn(L, "log.new", 1, "no name, since these logs are in memory (see log.open)");
+    bind_refuse(L, "log.new", 1, "no name, since these logs are in memory (see log.open)");
   (void)push_logs(L, sizeof(struct logs));
   return 1;
 }
@@ -558,6 +558,8 @@ static int open_logs(lua_State *L)
 {
   struct error e;
   struct slice name = check_name(L);
+  if (!lua_isnoneornil(L, 2))
+    bind_refuse(L, "log.open", 2, "only the name of the file");
   struct node *n = node_of(L);
   if (n == NULL)
     return luaL_error(L, "log.open: there is no node here, and so no folder for its files");

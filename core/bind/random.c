@@ -48,7 +48,7 @@ static int shuffle(lua_State *L)
   lua_settop(L, 2);
   lua_pushnil(L);
   if (lua_rawlen(L, 2) == 0 && lua_next(L, 2) != 0)
-    bind_warn(L, "random:shuffle", 2, "a list");
+    bind_refuse(L, "random:shuffle", 2, "a list");
   lua_settop(L, 2);
   for (lua_Integer i = (lua_Integer)lua_rawlen(L, 2); i > 1; i--) {
     lua_Integer j = (lua_Integer)rng_below(r, (uint64_t)i) + 1;

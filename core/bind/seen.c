@@ -89,7 +89,7 @@ static int add(lua_State *L)
   return 1;
 }
 
-/* Raises unless an argument is a table or a set. Warns of a table that is no list. */
+/* Raises unless an argument is a list or a set. */
 static void check_list(lua_State *L, int argument)
 {
   if (value_is_array(L, argument))
@@ -104,7 +104,7 @@ static void check_list(lua_State *L, int argument)
   for (lua_pushnil(L); lua_next(L, argument) != 0; lua_pop(L, 1), keys++)
     items += lua_isinteger(L, -2) && (lua_Unsigned)lua_tointeger(L, -2) - 1 < length;
   if (keys != length || items != length)
-    bind_warn(L, "seen", argument, "a list with only the keys 1, 2, ..");
+    bind_refuse(L, "seen", argument, "a list with only the keys 1, 2, ..");
 }
 
 /* Adds the values of the list at an absolute index. Returns how many were new. */

@@ -88,12 +88,12 @@ static int claim(lua_State *L)
   return state(L, STATEMENT_CLAIM, subject, push_words(L, count, count));
 }
 
-/* Checks the arguments of `always` and `sometimes`. Warns if the condition is a function, which is
+/* Checks the arguments of `always` and `sometimes`. Raises if the condition is a function, which is
  * always true: the script has probably forgotten to call it. */
 static void check_condition(lua_State *L, const char *where)
 {
   if (lua_isfunction(L, 1))
-    bind_warn(L, where, 1, "a condition, such as the result of a call");
+    bind_refuse(L, where, 1, "a condition, such as the result of a call");
   luaL_checktype(L, 2, LUA_TSTRING);
 }
 

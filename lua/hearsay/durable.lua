@@ -27,7 +27,6 @@ local ENTRY_BYTES = 64 << 10 -- max bytes of values in one entry of a set's log
 -- Max values per call of the `on_load` callback, so that a call stays within the node's limit on
 -- Lua instructions.
 local VALUES_AT_ONCE = 100000
-local IN_MAIN_PART = "a call in the script's main part, since a later one opens no file"
 
 local durable = {}
 
@@ -97,7 +96,7 @@ end
 ---   batch
 ---@return hearsay.durable.Set
 function durable.set(file, values, insert, on_load)
-  expect.that("durable.set", not node.id, IN_MAIN_PART, file)
+  expect.main_part("durable.set")
   expect.that("durable.set", values.version, "a set of hearsay.seen; durable.replica stores a CRDT",
     values)
   local self = setmetatable({ values = values, saved = 0,
@@ -176,7 +175,7 @@ end
 ---@param replica table
 ---@return hearsay.durable.Replica
 function durable.replica(file, replica)
-  expect.that("durable.replica", not node.id, IN_MAIN_PART, file)
+  expect.main_part("durable.replica")
   local class = getmetatable(replica)
   if type(class) == "table" and rawget(class, "__name") == "hearsay.map" then
     return require("hearsay.crdt.map.disk").start(file, replica) --[[@as hearsay.durable.Replica]]

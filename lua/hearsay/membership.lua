@@ -395,7 +395,7 @@ function membership.start(options)
     neighbours = json.array(), passive = json.array(), heard_at = {}, lost = {}, listeners = {},
     is_filling = false, has_joined = false,
   }, View)
-  spelling.alias(self)
+  spelling.guard(self)
   handle_links(self)
   handle_walks(self)
   node.on_init(function() join(self) end)
@@ -417,7 +417,6 @@ end
 ---@return table # `spread`
 function View:serve(spread)
   spread.neighbours = self.neighbours
-  spelling.fill()
   if spread.change then
     self:on_change(function(id, is_up) spread:change(id, is_up) end)
   end

@@ -441,8 +441,7 @@ end
 ---@param options? hearsay.swim.start.options
 ---@return hearsay.swim.Detector
 function swim.start(options)
-  expect.that("swim.start", not node.id, "a call in the script's main part, since a later one "
-    .. "pings nobody", options)
+  expect.main_part("swim.start")
   local taken = take_options("swim.start", OPTIONS, options or {})
   if taken.timeout >= taken.period then
     error("swim.start: timeout must be less than period", 2)

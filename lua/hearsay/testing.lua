@@ -72,10 +72,9 @@ local function words_of(args)
   local words, named = lists.append({}, args), {}
   for name, value in pairs(args) do
     if not words[name] then
-      local is_named = type(name) == "string" and parameters.is_plain(value)
-      expect.that("testing.start", is_named,
+      expect.that("testing.start", type(name) == "string" and parameters.is_plain(value),
         "a string, a number or a boolean for the argument " .. tostring(name), value)
-      named[name] = is_named and tostring(value) or nil
+      named[name] = tostring(value)
     end
   end
   return lists.append(words, lists.map(sorted.keys(named), function(name)
@@ -92,16 +91,13 @@ local function ids_of(where, ids)
   return ids
 end
 
--- The ids of several such arguments. Up to 0.6.0 most functions ignored all but the first.
+-- The ids of several such arguments.
 local function all_ids(self, where, first, ...)
   local all = lists.append({}, ids_of(where, first))
   for _, more in ipairs({ ... }) do
     for _, id in ipairs(expect.is_list(more) and more or { more }) do
-      local is_node = lists.contains(self.ids, id)
-      expect.that(where, is_node, "a node's id", id)
-      if is_node then
-        table.insert(all, id)
-      end
+      expect.that(where, lists.contains(self.ids, id), "a node's id", id)
+      table.insert(all, id)
     end
   end
   return all
@@ -320,15 +316,21 @@ local OPTIONS = { nodes = true, args = true, seed = true, latency = true, latenc
   head_of_line = true, sync_time = true, batch_time = true, init = true, strict = true,
   topology = true, max_line = true, services = true }
 
-local function warn_of_unused(script, options)
+local function check_options(options)
+  expect.that("testing.start", type(options) == "table", "options with names", options)
   for name in pairs(options) do
-    if name == "services" and not own_services.find(options.services)[1] then
-      io.stderr:write("hearsay.testing: warning: the option services has no effect, since none of "
-        .. 'its entries comes from require("sim.workloads").service\n')
-    elseif not OPTIONS[name] then
-      io.stderr:write("hearsay.testing: warning: the option ", tostring(name), " has no effect\n")
+    if not OPTIONS[name] then
+      error(("testing.start: unknown option %s; known are %s"):format(name,
+        table.concat(sorted.keys(OPTIONS), ", ")), 3)
     end
   end
+  local services = options.services
+  local has_none = not services or type(services) == "table" and next(services) == nil
+  expect.that("testing.start", has_none or own_services.find(services)[1],
+    'a list of services, each from require("sim.workloads").service', services)
+end
+
+local function warn_of_unread(script, options)
   local why = script_files.why_unread(script, words_of(options.args), script_files.read)
   if why then
     io.stderr:write("hearsay.testing: warning: ", format.clean(why), "\n")
@@ -361,8 +363,8 @@ end
 --   and the messages that it has `received`, under the service's name
 function testing.start(script, options)
   options = options or {}
-  expect.that("testing.start", type(options) == "table", "options with names", options)
-  warn_of_unused(script, options)
+  check_options(options)
+  warn_of_unread(script, options)
   local nodes = options.nodes or 1
   expect.that("testing.start", tonumber(nodes) or expect.is_list(nodes),
     "a number or a list of ids as nodes", nodes)
@@ -508,7 +510,8 @@ end
 
 --- Ends all cuts. Held messages stay held.
 function Nodes:heal(...)
-  expect.that("nodes:heal", not ..., "no argument, since it ends all cuts", ...)
+  expect.that("nodes:heal", not ...,
+    "no argument, since it ends all cuts; to keep one, cut it again afterwards", ...)
   self.world:heal()
 end
 

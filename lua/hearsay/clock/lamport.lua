@@ -55,8 +55,8 @@ end
 function Lamport:stamp(id)
   id = id or replica.or_life(id)
   if id ~= checked_id or id == nil then
-    checked_id = id
     expect.that("lamport:stamp", id ~= nil and type(id) ~= "table", "a node's id", id)
+    checked_id = id
     replica.check_name("lamport:stamp", id,
       "no argument, since stamps with node.id can repeat after a restart")
   end

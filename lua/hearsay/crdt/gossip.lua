@@ -50,8 +50,7 @@ local gossip = {}
 function gossip.start(replica, options)
   expect.that("gossip.start", (type(replica) == "table" or type(replica) == "userdata")
     and replica.state and replica.merge, "a replica with the methods state and merge", replica)
-  expect.that("gossip.start", not node.id, "a call in the script's main part, since a later one "
-    .. "sends nothing", replica)
+  expect.main_part("gossip.start")
   local given, class = options or {}, getmetatable(replica)
   local class_name = type(class) == "table" and rawget(class, "__name")
   options = take_options("gossip.start", OPTIONS, given)

@@ -4,8 +4,6 @@
 --- each incarnation of a node, from one start to the next, is a separate replica with its own name.
 --- The code calls an incarnation a `life`.
 
-local expect = require "hearsay.internal.expect"
-
 local replica = {
   --- For each object that hearsay.durable stores, a function that returns the text of its last
   --- synced state.
@@ -17,6 +15,10 @@ local NAME_BITS = 48
 
 ---@type string?
 local life
+
+--- The methods that `check_name` has warned about.
+---@type table<string, true?>
+local has_warned = {}
 
 -- Returns this node's id, or nil before init and in plain Lua, where the CRDTs also work.
 ---@return string?
@@ -74,13 +76,20 @@ end
 --- Warns if a script uses node.id as its replica name without storing its state. Such a script
 --- would count from 0 again after a restart, and reuse numbers that its peers have already seen. We
 --- assume that a script stores its state if it has loaded hearsay.log or hearsay.kv. The library
---- cannot substitute a safe name, because scripts see the name as a key in the state.
+--- cannot substitute a safe name, because scripts see the name as a key in the state. Since
+--- we only guess how the script stores its state, this is no error.
 ---@param where string the method's name, for the warning
 ---@param name any
 ---@param expected string
 function replica.check_name(where, name, expected)
   local may_store = package.loaded["hearsay.log"] or package.loaded["hearsay.kv"]
-  expect.that(where, may_store or not replica.is_node_id(name), expected, name)
+  if may_store or has_warned[where] or not replica.is_node_id(name) then
+    return
+  end
+  has_warned[where] = true
+  local place = require("hearsay.internal.misuse").caller()
+  package.loaded.hearsay.log("hearsay: warning %s%s: expected %s, got %q",
+    place and place .. ": " or "", where, expected, name)
 end
 
 --- Raises an error if hearsay.durable has not opened its log file yet, which it does at init. The

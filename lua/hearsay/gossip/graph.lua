@@ -5,7 +5,6 @@
 
 local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
-local spelling = require "hearsay.internal.spelling"
 
 --- What one node needs to know about a graph. For a graph file, the simulator sends this in `init`.
 ---@class hearsay.gossip.graph.Part
@@ -41,7 +40,6 @@ end
 ---@param part hearsay.gossip.graph.Part
 local function take(spread, part)
   spread.neighbours = part.neighbours
-  spelling.fill()
   if spread.set_hops then
     spread:set_hops(part.hops)
   end
@@ -121,18 +119,6 @@ local function take_own(spread, wanted)
       dispatch.declare("topology replaced", "true")
     end
     return reply, err
-  end)
-end
-
---- Calls a function at init, and at each topology message that the script handles.
----@param fn function
-function graph.on_change(fn)
-  node.on_init(function()
-    fn()
-    wrap_handler(function(handler, msg)
-      fn()
-      return handler(msg)
-    end)
   end)
 end
 

@@ -1,47 +1,35 @@
---- Warns about arguments that a library function would ignore or misinterpret. These are warnings
---- and not errors, because earlier releases accepted such calls, and some of them worked. Each line
---- of the script gets at most one warning. Finding the calling line is slow, so only the first few
---- calls with the same mistake are examined.
+--- Refuses arguments that a library function would otherwise ignore or misinterpret. Each error
+--- names the line of the script that made the call.
 
 local json = require "hearsay.json"
 
-local MAX_LOOKS <const> = 10
-
 local expect = {}
 
-local has_warned = {}
--- How often we have looked up the caller's line, for each function and expectation.
-local looks = {} ---@type table<string, table<string, integer?>?>
-
----@param where string the name of the function that was called
----@param what string
----@param got any
-local function say(where, what, got)
-  local counts, place = looks[where] or {}, require("hearsay.internal.misuse").caller()
-  looks[where], counts[what] = counts, (counts[what] or 0) + 1
-  if has_warned[place or where] then
-    return
-  end
-  has_warned[place or where] = true
-  local shown = type(got) == "string" and ("%q"):format(got) or type(got)
-  local text = ("hearsay: warning %s%s: expected %s, got %s")
-    :format(place and place .. ": " or "", where, what, shown)
-  local node = package.loaded["hearsay.core"]
-  if node then
-    node.log(text)
-  else
-    io.stderr:write(text, "\n")
-  end
+---@param text string
+local function raise(text)
+  require("hearsay.internal.misuse").raise(text)
 end
 
---- Unless `is_right` is true, logs the warning "WHERE: expected WHAT, got GOT".
----@param where string
+--- Unless `is_right` is true, raises the error "WHERE: expected WHAT, got GOT".
+---@param where string the name of the function that was called
 ---@param is_right any
 ---@param what string
 ---@param got any
 function expect.that(where, is_right, what, got)
-  if not is_right and not (looks[where] and looks[where][what] == MAX_LOOKS) then
-    pcall(say, where, what, got) -- a failed warning, as at the memory limit, must not fail the call
+  if not is_right then
+    local shown = type(got) == "string" and require("hearsay.brief")(got) or type(got)
+    raise(("%s: expected %s, got %s"):format(where, what, shown))
+  end
+end
+
+--- Raises an error if the node has got `init`. Use this check in functions that register work for
+--- that message, which would never run.
+---@param where string
+function expect.main_part(where)
+  local node = package.loaded.hearsay
+  if node and rawget(node, "id") then
+    raise(where .. ": expected a call in the script's main part, since a call after init would "
+      .. "have no effect")
   end
 end
 
@@ -53,9 +41,9 @@ function expect.is_list(value)
   return json.is_array(value) or type(value) == "table" and (value[1] ~= nil or next(value) == nil)
 end
 
---- Warns if a method was called with a dot instead of a colon. That mistake shifts the arguments by
---- one. Use this check in methods that would otherwise return a confusing error about a missing
---- argument.
+--- Raises an error if a method was called with a dot instead of a colon. That mistake shifts the
+--- arguments by one. Use this check in methods that would otherwise return a confusing error about
+--- a missing argument.
 ---@param self any
 ---@param method string
 function expect.object(self, method)
@@ -64,14 +52,15 @@ function expect.object(self, method)
   end
 end
 
---- Warns if a constructor that takes no initial state was given an argument. The module itself is
---- allowed, since the constructor may be called with a colon.
+--- Raises an error if a constructor that takes no initial state was given an argument. The module
+--- itself is allowed, since the constructor may be called with a colon.
 ---@param where string
 ---@param module table
 ---@param got any
 function expect.nothing(where, module, got)
   if got ~= nil and got ~= module then
-    expect.that(where, false, "no argument, since it starts empty", got)
+    expect.that(where, false, "no argument, since it starts empty; add or merge values afterwards",
+      got)
   end
 end
 

@@ -1,56 +1,57 @@
---- Lets scripts write `neighbors` for the field `neighbours` of the library's objects. For a user's
---- own policy, see hearsay.compat.misspelt.
+--- Refuses the spelling `neighbors` on objects whose field is called `neighbours`. Lua would read
+--- nil there, or set a field that nothing reads, and the node would silently use another graph.
 
-local dispatch = require "hearsay.dispatch"
-local node = require "hearsay"
+local WRONG <const> = "neighbors"
 
-local spelling = {
-  -- For each user-written policy, a function that copies between `neighbours` and `neighbors`.
-  fills = {}, ---@type function[]
-}
+local spelling = {}
 
---- Makes the fields `neighbours` and `neighbors` equal again in each user-written gossip policy.
---- Call it whenever the neighbours of a policy may have changed.
-function spelling.fill()
-  for _, fill in ipairs(spelling.fills) do
-    fill()
-  end
+local function refuse()
+  require("hearsay.internal.misuse").raise("the field with a node's neighbours is spelt "
+    .. "`neighbours`, not `neighbors`. Write that, or give a field of your own another name")
 end
 
---- Whether a value is a non-empty list of node ids. Before init, any string counts as an id.
----@param value any
----@return boolean
-function spelling.is_list_of_nodes(value)
-  if type(value) ~= "table" or rawget(value, 1) == nil then
-    return false
+-- Looks up a field that an object lacks, as the metamethod `index` would.
+---@param index any a table, a function or nil
+---@param object table
+---@param key any
+---@return any
+local function look_up(index, object, key)
+  if key == WRONG then
+    refuse()
+  elseif type(index) == "function" then
+    return index(object, key)
   end
-  for key, id in next, value do
-    if math.type(key) ~= "integer" or type(id) ~= "string"
-      or node.ids and not dispatch.place_of(id) then
-      return false
+  return index and index[key]
+end
+
+-- Returns a metamethod `__newindex` that refuses the wrong spelling, and leaves all other fields to
+-- the metamethod `newindex`.
+---@param newindex any a table, a function or nil
+---@return function
+local function setter(newindex)
+  return function(object, key, value)
+    if key == WRONG then
+      refuse()
+    elseif type(newindex) == "function" then
+      newindex(object, key, value)
+    elseif newindex then
+      newindex[key] = value
+    else
+      rawset(object, key, value)
     end
   end
-  return true
 end
 
---- Makes `object.neighbors` an alias of `object.neighbours`. If the script stores something else
---- under `neighbors`, the alias ends and the field belongs to the script.
+--- Guards an object of the library.
 ---@param object table
----@param is_settable? boolean whether assigning a list of nodes to `neighbors` sets `neighbours`
 ---@param watcher? table a metatable from dispatch.watcher that handles reads of other missing
 ---   fields; by default, the object's own metatable handles them
 ---@return table object
-function spelling.alias(object, is_settable, watcher)
+function spelling.guard(object, watcher)
   local index = (watcher or getmetatable(object) or {}).__index
-  local is_own, is_function = false, type(index) == "function"
   local function find(methods, key)
-    if key == "neighbors" and not is_own then
-      return object.neighbours
-    elseif is_function then
-      return index(object, key)
-    end
-    local found = index and index[key]
-    if found and type(found) == "function" then
+    local found = look_up(index, object, key)
+    if type(found) == "function" then
       methods[key] = found -- cache the method, since the library never replaces one
     end
     return found
@@ -59,19 +60,31 @@ function spelling.alias(object, is_settable, watcher)
     __hearsay_data = false,
     __hearsay_watch = watcher and true,
     __index = setmetatable({}, { __index = find }),
-    __newindex = function(_, key, value)
-      local is_alias = key == "neighbors" and not is_own and is_settable
-      if is_alias and spelling.is_list_of_nodes(value) then
-        object.neighbours = value
-        return
-      -- The script may store an empty table now and add nodes later, so check the field again soon.
-      elseif is_alias then
-        pcall(function() require("hearsay.compat.misspelt").check_soon(object) end)
-      end
-      is_own = is_own or key == "neighbors"
-      rawset(object, key, value)
-    end,
+    __newindex = setter(nil),
   })
+end
+
+--- Guards the object of a policy that the user wrote. The object keeps its metamethods, and
+--- `getmetatable` still returns its class. If the policy's `start` has set `neighbors`, the field
+--- belongs to the policy. That is refused only if the policy would then miss its graph.
+---@param object table
+---@param has_graph boolean whether the library will set `neighbours`
+---@return table object
+function spelling.guard_own(object, has_graph)
+  if has_graph and rawget(object, WRONG) ~= nil then
+    refuse()
+  end
+  local class, guarded = getmetatable(object), {}
+  for name, value in next, type(class) == "table" and class or {} do
+    guarded[name] = value
+  end
+  local index = guarded.__index
+  function guarded.__index(self, key)
+    return look_up(index, self, key)
+  end
+  guarded.__newindex, guarded.__metatable = setter(guarded.__newindex), class
+  pcall(setmetatable, object, guarded) -- fails if the policy protects its metatable
+  return object
 end
 
 return spelling

@@ -24,7 +24,7 @@ function log.new() end
 ---safe after a sync. A simulated node has a simulated disk. hearsay node stores the file as
 ---DIR/<node id>/<name>, with the folder from --data.
 ---
----A log of an earlier release is converted. If a crash has torn the last write, its bytes move to
+---A log in an older format is converted. If a crash has torn the last write, its bytes move to
 ---`<name>+cut1`, `<name>+cut2` and so on, and the node's log says so. You may delete those files.
 ---If the disk has no room for either, the log opens for reading, and syncs fail until there is room.
 ---An empty file opens as a new log, with a warning.

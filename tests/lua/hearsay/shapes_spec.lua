@@ -1,4 +1,4 @@
--- A function of the library works with an argument of another shape, or warns. None ignores it.
+-- A function of the library works with an argument of another shape, or raises. None ignores it.
 
 local seen = require "hearsay.seen"
 local testing = require "hearsay.testing"
@@ -15,37 +15,17 @@ local RELAY = [[
 
 local PRELUDE = 'local function m(name) return require("hearsay." .. name) end\n'
 
-local function stderr_of(fn)
-  local stderr, said = io.stderr, ""
-  rawset(io, "stderr", { write = function(_, ...) said = said .. table.concat({ ... }) end })
-  local ok, err = pcall(fn)
-  rawset(io, "stderr", stderr)
-  assert(ok, err)
-  return said
-end
-
-describe("as in 0.6.0,", function()
-  for _, claim in ipairs({
-    'm("crdt.g_counter").new("n0"):value() == 0',
-    'm("seen").new():merge(table.pack(1, 2, 3)) == 3',
-    'm("log").new("name"):append("key", 1)',
-    'm("scope").on_exit(setmetatable({}, { __call = print }))',
-    'm("clock.version_vector").new():get(1) == 0',
-    'pcall(m("errors").define, 1000, "mine", { definite = 1 })',
-    'pcall(require("hearsay").always, print, "a callback waits")',
-  }) do
-    it(claim, function()
-      testing.start(("%sassert(%s)"):format(PRELUDE, claim), { strict = false })
-    end)
-  end
-end)
-
-describe("in a node, this warns once:", function()
+describe("in a node, this raises at the script's line:", function()
   for call, why in pairs({
     ['m("seen").new():merge({ [7] = true })'] = "expected a list",
     ['m("seen").new({ 1, x = 2 })'] = "expected a list",
     ['m("seen").new({ 1, nil, 3 })'] = "expected a list",
+    ['m("seen").new():merge(table.pack(1, 2, 3))'] = "expected a list",
     ['m("log").new("name")'] = "see log.open",
+    ['m("log").open("name", { segment = 1 })'] = "log.open: expected only the name",
+    ['m("gossip").start({ policy = "batch", resend = 1 })'] = "unknown option resend",
+    ['m("gossip").start({ policy = "hub", patience = 1 })'] = "unknown option patience",
+    ['m("outbox").start({ receive = print, limit = 1 })'] = "unknown option limit",
     ['m("crdt.g_set").new({ 1 })'] = "g_set.new: expected no argument",
     ['m("crdt.or_set").new({ 1 })'] = "or_set.new: expected no argument",
     ['m("crdt.g_counter").new(5)'] = "g_counter.new: expected no argument",
@@ -81,10 +61,8 @@ describe("in a node, this warns once:", function()
     ['require("hearsay").sometimes(function() end, "case")'] = "got function",
   }) do
     it(call, function()
-      local said = testing.start(("%sfor _ = 1, 2 do pcall(function() %s end) end")
-        :format(PRELUDE, call), { strict = false }):log("n0")
-      assert.matches("^[^\n]*hearsay: warning %S+:2: [^\n]*\n$", said)
-      assert.matches(why, said, 1, true)
+      assert.error_matches(function() testing.start(PRELUDE .. call) end,
+        "^%S+:2: [^\n]*" .. why:gsub("%p", "%%%0"))
     end)
   end
 end)
@@ -95,11 +73,11 @@ describe("another shape", function()
     assert.same({}, require("hearsay.crdt.g_set"):new():value())
   end)
 
-  it("is shuffled if it is a list from a set, and warned of if it is a map", function()
+  it("is shuffled if it is a list from a set, and refused if it is a map", function()
     local random = require("hearsay.random").stream(1, "test")
     assert.are_not.same({ 1, 2, 3, 4, 5, 6 },
       { table.unpack(random:shuffle((seen.new({ 1, 2, 3, 4, 5, 6 }):since()))) })
-    assert.matches("expected a list", stderr_of(function() random:shuffle({ a = 1 }) end))
+    assert.error_matches(function() random:shuffle({ a = 1 }) end, "expected a list")
   end)
 
   it("of a log line keeps the values that its format lacks", function()
@@ -135,13 +113,11 @@ describe("hearsay.testing", function()
       { "drop", { "n0" }, "n1" }, { "drop", "n0", "n9" },
       { "tell", "n9", { type = "go" } }, { "ask", "n9", { type = "go" } } }) do
       local nodes = start()
-      stderr_of(function()
-        assert.is_false(pcall(nodes[call[1]], nodes, table.unpack(call, 2)), call[1])
-      end)
+      assert.is_false(pcall(nodes[call[1]], nodes, table.unpack(call, 2)), call[1])
     end
   end)
 
-  it("warns of what it ignores", function()
+  it("refuses an argument that it would ignore, at the line of the spec", function()
     for _, call in ipairs({
       function() start():cut({ n0 = true }, { "n1" }) end,
       function() start():cut("n0", "n1", "n2") end,
@@ -151,8 +127,10 @@ describe("hearsay.testing", function()
       function() start():pause("n0", 2) end,
       function() start():kill("n0", "hard") end,
       function() testing.start(RELAY, { args = { window = {} } }) end,
+      function() testing.start(RELAY, { latncy = 5 }) end,
+      function() testing.start(RELAY, { services = { "mailer" } }) end,
     }) do
-      assert.matches("^hearsay: warning [^\n]*shapes_spec.lua:%d+: [^\n]*\n$", stderr_of(call))
+      assert.matches("^%S*shapes_spec.lua:%d+: %S+: [eu]", select(2, pcall(call)))
     end
   end)
 

@@ -16,11 +16,12 @@ describe("the setup of a replica", function()
 
   for _, call in ipairs({ "gossip.start(map)", "gossip.start(counter)", 'durable.set("log", seen)',
     'durable.replica("log", map)', 'durable.replica("log", counter)',
-    'require("hearsay.swim").start()' }) do
-    it("warns of " .. call .. " only after init", function()
+    'require("hearsay.swim").start()', 'require("hearsay.gossip").start({ policy = "flood" })',
+    'require("hearsay.gossip").graph("line")', "node.on_init(function() end)" }) do
+    it("refuses " .. call .. " only after init", function()
       assert.equal("", start(call):log("n0"))
-      assert.matches("warning .*expected a call in the script's main part",
-        start(("node.on_init(function() %s end)"):format(call)):log("n0"))
+      assert.error_matches(function() start(("node.on_init(function() %s end)"):format(call)) end,
+        ":5: %S+: expected a call in the script's main part")
     end)
   end
 
@@ -46,6 +47,7 @@ describe("the setup of a replica", function()
   end)
 
   it("names the function that stores a CRDT", function()
-    assert.matches("durable.replica stores a CRDT", start('durable.set("log", map)'):log("n0"))
+    assert.error_matches(function() start('durable.set("log", counter)') end,
+      "durable.replica stores a CRDT")
   end)
 end)

@@ -70,7 +70,7 @@ local function protocols()
   call("flow:record and confirm", function(i) flow:record(i, flow:room()) flow:confirm(i) end)
   call("outbox:add", function(i) box:add(i) end)
   call("detector:state", function() detector:state("n1") end)
-  call("view.neighbors", function() return view.neighbors end)
+  call("view.neighbours", function() return view.neighbours end)
 end
 
 -- Their requests are answered at once. The guard counts node.rpc on its own.

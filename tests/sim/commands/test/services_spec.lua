@@ -324,9 +324,8 @@ describe("a failing spec", function()
 
   it("names a message to a name that nobody has declared, even if it passes", function()
     local said = output("signup.lua", 'nodes:ask("n0", { type = "signup", user = "a" })',
-      "strict = true, services = { mailer = print }")
+      "strict = true")
     assert.matches("1 success", said)
-    assert.matches("the option services has no effect", said)
     assert.matches("n0: it sent a message to mailer, which does not exist", said)
   end)
 end)
