@@ -1,5 +1,5 @@
--- The values that the release's services stored in NATS are there for today's. The check starts a
--- server of its own.
+-- The values that the release's services stored in NATS are there for today's, and can be changed.
+-- The check starts a server of its own.
 
 local json = require "hearsay.json"
 local shell = dofile("tests/helpers/shell.lua")
@@ -51,14 +51,7 @@ end
 local buckets = {}
 
 function buckets.lacks(release)
-  if release.tree and not release:read("lua/live/services.lua") then
-    return "the release has no ./live"
-  end
-  for _, side in ipairs({ "new", release.tree and "old" }) do
-    if release:run(side, "[ -x live ] && command -v nats-server").status ~= 0 then
-      return "there is no ./live or no nats-server"
-    end
-  end
+  return release:lacks_live()
 end
 
 function buckets.write(release)
@@ -71,14 +64,31 @@ function buckets.write(release)
   end)
 end
 
-function buckets.read(release)
-  local written = release:noted("values")
-  with_services(release, "new", function(ask)
-    release:same(written, each_key(function(service, key)
-      return { ask(service, { type = "read", key = key }).value }
-    end), "values")
-    release:expect(ask("lin-tso", { type = "ts" }).ts > release:noted("ts"), "lin-tso went back")
+local function read_all(ask)
+  return each_key(function(service, key)
+    return { ask(service, { type = "read", key = key }).value }
   end)
+end
+
+function buckets.read(release)
+  local written, ts = release:noted("values"), release:noted("ts")
+  local function check(ask, expected, when)
+    release:same(expected, read_all(ask), when)
+    local next_ts = ask("lin-tso", { type = "ts" }).ts
+    release:expect(next_ts > ts, "lin-tso went back")
+    ts = next_ts
+  end
+  local changed = with_services(release, "new", function(ask)
+    check(ask, written, "values")
+    return each_key(function(service, key, value)
+      if type(key) == "table" then
+        return { value }
+      end
+      ask(service, { type = "cas", key = key, from = value, to = { later = value } })
+      return { { later = value } }
+    end)
+  end)
+  with_services(release, "new", function(ask) check(ask, changed, "values after a restart") end)
   return ("%d values of the services, and lin-tso's counter"):format(#written)
 end
 

@@ -13,7 +13,7 @@ local SOLUTIONS = {
   txn_rw_register = "txn_6c.lua --consistency-models read-committed",
 }
 
--- Puts the other files of a workload or fault into its copy.
+-- Puts the other files of a workload into its copy.
 local function with_parts(release, source, modules)
   for _, name in ipairs(modules) do
     local text = release:read(("lua/%s.lua"):format(name:gsub("%.", "/")))
@@ -40,18 +40,9 @@ local function check(release, name, source, arguments)
   return 1
 end
 
--- The source of each fault, by name. Up to 0.3.0 one file had them all.
+-- The `name` and `text` of each fault.
 local function faults_of(release)
-  local sources, all = {}, release:read("lua/sim/nemesis/faults.lua")
-  if all then
-    all = with_parts(release, all, { "sim.nemesis.links", "sim.nemesis.population" })
-    local list = release:output("old", [[./node --lua /dev/stdin]],
-      'local faults = require "sim.nemesis.faults" print(table.unpack(faults.all or faults.names))')
-    for name in list:gmatch("%S+") do
-      sources[#sources + 1] = { name = name,
-        text = all:gsub("return faults%s*$", ("return faults[%q]\n"):format(name)) }
-    end
-  end
+  local sources = {}
   for _, path in ipairs(release:files("lua/sim/nemesis/faults/*.lua")) do
     if not path:find("/init%.lua$") then
       sources[#sources + 1] = { name = path:match("([^/]*)%.lua$"), text = release:read(path) }

@@ -14,9 +14,7 @@ local function run(release, side, mode, source)
 end
 
 function links.lacks(release)
-  if release.tree and not release:read(LINK) then
-    return "the release has no playground"
-  elseif release:run("new", "command -v node").status ~= 0 then
+  if release:run("new", "command -v node").status ~= 0 then
     return "there is no Node.js"
   end
 end

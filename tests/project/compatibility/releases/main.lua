@@ -1,119 +1,106 @@
--- Checks today's build against each release in tests/project/compatibility/releases/list: `make
+-- Checks today's build against the last release, and against stored data of every format: `make
 -- test-compatibility`.
 --
---     ./node --lua tests/project/compatibility/releases/main.lua [TEXT [COMMIT]]
+--     ./node --lua tests/project/compatibility/releases/main.lua [TEXT]
 --
--- TEXT selects the checks by their titles. Each release gets a process, which has its COMMIT. With
--- QUICK=1 only the latest release is built. The data in stored/ stands for the older formats.
+-- TEXT selects the checks by their titles, such as "7dc08c2d names". Each check runs in a process
+-- of its own, which gets the commit and the check's name in place of TEXT.
 --
--- Each check is a file of this folder. It gets a release (release.lua), reports each difference
--- with release:expect, and returns a sentence about what it compared. A check of stored data is
--- a table instead, see stored.lua.
+-- Each check is a file of this folder. A check of programs is a function. It gets the built last
+-- release (release.lua), reports each difference with release:expect, and returns a sentence about
+-- what it compared. A check of stored data is a table, and reads archives: see stored.lua.
 
 local releases = dofile("tests/project/compatibility/releases/release.lua")
 local shell = dofile("tests/helpers/shell.lua")
 local stored = dofile("tests/project/compatibility/releases/stored.lua")
 
-local CHECKS = { "names", "options", "topics", "scripts", "examples", "copies", "policies",
-  "shrunk", "disks", "runs", "links", "buckets", "hosts", "styles" }
+-- The slowest checks come first.
+local PROGRAM_CHECKS = { "examples", "scripts", "copies", "policies", "shrunk",
+  "styles", "mixed", "names", "options", "topics" }
+local DATA_CHECKS = { "disks", "rescue", "runs", "remembered", "links", "buckets", "hosts" }
 
 -- How many processes run side by side. Some checks mostly wait, so there are more than processors.
--- With all releases at once, a command can get so little of a processor that it seems to hang.
 local JOBS = 2 * tonumber(shell.output("getconf _NPROCESSORS_ONLN"))
-
-local only, one_commit = arg[1] or "", arg[2]
+local IS_UPDATING = (os.getenv("UPDATE") or "") ~= ""
 
 local function report(title, faults, summary)
   print(("%-4s %s: %s"):format(faults[1] and "FAIL" or "ok", title, summary))
   for _, fault in ipairs(faults) do
     print("       " .. fault:gsub("\n", "\n         "))
   end
-  io.stdout:flush()
 end
 
-local function run_check(release, name, title, run)
-  if not title:find(only, 1, true) then
-    return
-  end
+local function run_check(commit, name, is_recording)
+  local check = dofile("tests/project/compatibility/releases/" .. name .. ".lua")
+  local is_data = type(check) == "table"
+  local release = is_data and not is_recording and releases.open_unbuilt(commit)
+    or releases.open(commit)
   release:begin(name)
-  local ok, summary = pcall(run, release,
-    dofile("tests/project/compatibility/releases/" .. name .. ".lua"), name)
+  local run = not is_data and check or is_recording and stored.record or stored.read
+  local ok, summary = pcall(run, release, check, name)
   release:expect(ok, "%s", summary)
+  local title = commit .. " " .. name
   if ok and summary:find("^skipped") then
     print(("skip %s: %s"):format(title, summary:match(": (.*)")))
   else
     report(title, release.faults, ok and summary or "the check could not finish")
   end
-end
-
-local function check_built(commit)
-  local release = releases.open(commit)
-  for _, name in ipairs(CHECKS) do
-    run_check(release, name, commit .. " " .. name, function(_, check)
-      return type(check) == "table" and stored.write_and_read(release, check, name)
-        or check(release)
-    end)
-  end
   release:close()
+  return not release.faults[1]
 end
 
-local function check_kept()
-  for _, kept in ipairs(stored.list()) do
-    local release = releases.open_unbuilt(kept.commit)
-    run_check(release, kept.name, ("%s kept %s"):format(kept.commit, kept.name), stored.read_kept)
-    release:close()
+if arg[2] then
+  os.exit(run_check(arg[1], arg[2]))
+end
+
+local only, last = arg[1] or "", releases.last()
+
+-- An archive is recorded only if TEXT is its whole title, so that none is replaced by accident.
+for _, name in ipairs(DATA_CHECKS) do
+  if IS_UPDATING and only == last .. " " .. name and not run_check(last, name, true) then
+    os.exit(false)
   end
 end
 
-if one_commit == "kept" then
-  return check_kept()
-elseif one_commit then
-  return check_built(one_commit)
-end
+local jobs, passed, failed = {}, 0, 0
 
-local commits = releases.list()
-if (os.getenv("QUICK") or "") ~= "" then
-  commits = { commits[#commits] }
-end
-
--- First, since the checks of a release also look at the later ones.
-for _, commit in ipairs(commits) do
-  if releases.is_in_history(commit) then
-    releases.build(commit)
+local function add(commit, name)
+  local title = commit .. " " .. name
+  if title:find(only, 1, true) then
+    table.insert(jobs, title)
   end
 end
 
-local function start(commit)
-  return assert(io.popen(("./node --lua tests/project/compatibility/releases/main.lua %s %s")
-    :format(shell.quote(only), commit)))
-end
-
-local jobs, passed, failed = { "kept" }, 0, 0
-for _, commit in ipairs(commits) do
-  if releases.is_in_history(commit) then
-    jobs[#jobs + 1] = commit
-  elseif releases.has_history() then
-    report(commit, { "correct tests/project/compatibility/releases/list" },
-      "the git history has no such commit")
-    failed = failed + 1
-  else
-    print(("skip %s: it needs the git history, which this copy does not have"):format(commit))
+if releases.is_in_history(last) then
+  for _, name in ipairs(PROGRAM_CHECKS) do
+    add(last, name)
   end
+  if jobs[1] then
+    releases.build(last)
+  end
+elseif releases.has_history() then
+  report(last, { "correct tests/project/compatibility/releases/last" },
+    "the git history has no such commit")
+  failed = failed + 1
+else
+  print(("skip %s: its programs need the git history, which this copy does not have"):format(last))
+end
+for _, archive in ipairs(stored.list()) do
+  add(archive.commit, archive.name)
 end
 
 local pipes = {}
 for current in ipairs(jobs) do
   for index = #pipes + 1, math.min(#jobs, current + JOBS - 1) do
-    pipes[index] = start(jobs[index])
+    pipes[index] = assert(io.popen("./node --lua tests/project/compatibility/releases/main.lua "
+      .. jobs[index]))
   end
-  local pipe = pipes[current]
-  for line in pipe:lines() do
+  for line in pipes[current]:lines() do
     print(line)
     io.stdout:flush()
     passed = passed + (line:find("^ok ") and 1 or 0)
-    failed = failed + (line:find("^FAIL ") and 1 or 0)
   end
-  if not pipe:close() then
+  if not pipes[current]:close() then
     failed = failed + 1
   end
 end

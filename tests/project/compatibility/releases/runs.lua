@@ -17,7 +17,7 @@ local RUNS = {
   "txn_list_append.lua -w txn-list-append",
 }
 
--- Runs with keys that few others have. A release that cannot make one leaves it out.
+-- Runs with keys that few others have.
 local RARE_RUNS = {
   "broadcast_3e.lua --node-count 5 --rate 5 --time-limit 10 --faults partition:n0@0.5-9",
   "broadcast_3d.lua policy=rumor --node-count 2 --time-limit 2",
@@ -55,14 +55,12 @@ function runs.write(release)
   local function write(arguments, options)
     local status = release:run("old", ("./sim test challenges/%s %s"):format(arguments, options))
       .status
-    if status <= 2 then
-      table.insert(written, { arguments = arguments, status = status })
-      release:output("old", ("cp -RL store/latest run-%d && rm -r store"):format(#written))
-    end
-    return status <= 2
+    assert(status <= 2, "the release cannot run " .. arguments)
+    table.insert(written, { arguments = arguments, status = status })
+    release:output("old", ("cp -RL store/latest run-%d && rm -r store"):format(#written))
   end
   for _, arguments in ipairs(RUNS) do
-    assert(write(arguments, LOAD), "the release cannot run " .. arguments)
+    write(arguments, LOAD)
   end
   for _, arguments in ipairs(RARE_RUNS) do
     write(arguments, "--no-report")
@@ -76,6 +74,7 @@ function runs.write(release)
     local merged = merge(release, "old", command)
     release:note(command, { status = merged.status, out = merged.out })
   end
+  release:output("old", "rm -rf store")
 end
 
 local function read_run(release, folder, arguments, status)

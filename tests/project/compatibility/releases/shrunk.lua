@@ -55,25 +55,15 @@ local function check_script(release, arguments)
   release:expect(ran.status == 1, "%s: exit status %d\n%s", command, ran.status, ran.err)
 end
 
--- A command for source code names its engine, or today's build says which one to add.
+-- A command for source code names its engine.
 local function check_source(release)
-  if not release:help("old", "./sim explore"):find("WebAssembly")
-    and not release:read("lua/sim/wasm/engine.js")
-    or release:run("old", "node --version && clang --target=wasm32-wasi ids.c").status ~= 0 then
+  if release:run("old", "node --version && clang --target=wasm32-wasi ids.c").status ~= 0 then
     return 0
   end
   local command = shrunk_command(release, "ids.c -w unique-ids")
-  local is_named = command:find("%-%-native") or command:find("%-%-wasm")
-  if not is_named then
-    release:expect(release:run("new", command).err:find("add --wasm", 1, true)
-      or not require("sim.engines.supervised").find(), "%s: no line names --wasm", command)
-    release:run("old", command)
-    local folder = release.folders.old .. "/store/latest"
-    release:output("new", "./sim report " .. shell.quote(folder))
-    release:expect(shell.read(folder .. "/report.html"):find("ids%.c [^\n\"]*%-%-wasm"),
-      "the page of %s does not have --wasm", command)
-  end
-  local ran = release:run("new", command .. (is_named and "" or " --wasm"))
+  release:expect(command:find("%-%-native") or command:find("%-%-wasm"), "%s names no engine",
+    command)
+  local ran = release:run("new", command)
   release:expect(ran.status <= 1, "%s: exit status %d\n%s", command, ran.status, ran.err)
   return 1
 end

@@ -1,5 +1,5 @@
--- Runs the checks of stored data, and keeps data of each format, so that it can be read without
--- building the release that wrote it. Such a check is a table of functions that get a release:
+-- Keeps an archive of each stored format, so that today's build can read it without a build of the
+-- release that wrote it. A check of stored data is a table of functions that get a release:
 --
 --     write   lets the release write into its folder, and notes the values that must be read
 --     read    reads that folder with today's build, and returns a sentence about what it compared
@@ -11,7 +11,6 @@
 local shell = dofile("tests/helpers/shell.lua")
 
 local FOLDER = "tests/project/compatibility/releases/stored"
-local IS_UPDATING = (os.getenv("UPDATE") or "") ~= ""
 
 local stored = {}
 
@@ -28,20 +27,18 @@ function stored.list()
   return list
 end
 
-function stored.write_and_read(release, check, name)
+--- Lets a built release write the data of a check, and keeps it as an archive.
+function stored.record(release, check, name)
   local why = check.lacks and check.lacks(release)
-  if why then
-    return "skipped: " .. why
-  end
+  assert(not why, why)
   check.write(release)
-  if IS_UPDATING then
-    release:output("old", "find . -type f ! -name log ! -name '*.ports' | LC_ALL=C sort | "
-      .. "tar -cf - -T - | gzip -9n >" .. archive(release, name))
-  end
-  return check.read(release)
+  release:output("old", "find . -type f ! -name log ! -name '*.ports' | LC_ALL=C sort | "
+    .. "tar -cf - -T - | gzip -9n >" .. archive(release, name))
+  return "recorded its archive"
 end
 
-function stored.read_kept(release, check, name)
+--- Unpacks an archive, and reads it with today's build.
+function stored.read(release, check, name)
   local why = check.lacks and check.lacks(release)
   if why then
     return "skipped: " .. why

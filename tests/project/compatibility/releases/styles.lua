@@ -1,12 +1,11 @@
 -- Programs in other people's styles behave as they did in the release that they were written for.
 --
 -- styles/programs has the programs, and styles/play.lua describes the steps in their headers. What
--- they did in that release is in styles/outcomes.txt, so the check needs no build of it. After you
--- add a program, record it with the latest release. The other records stay:
+-- they did in that release is in styles/outcomes.txt. After you add a program, record it with the
+-- last release. The other records stay:
 --
---     make test-compatibility UPDATE=1 ONLY="305c153c styles"
+--     make test-compatibility UPDATE=1 ONLY=styles
 
-local releases = dofile("tests/project/compatibility/releases/release.lua")
 local shell = dofile("tests/helpers/shell.lua")
 
 local OUTCOMES = "tests/project/compatibility/releases/styles/outcomes.txt"
@@ -46,10 +45,7 @@ local function record_new(release)
 end
 
 return function(release)
-  local commits = releases.list()
-  if release.commit ~= commits[#commits] then
-    return "skipped: it runs once, with the latest release"
-  elseif IS_UPDATING then
+  if IS_UPDATING then
     record_new(release)
   end
   local names, old = by_program(shell.read(OUTCOMES))

@@ -4,10 +4,7 @@ local commands = require "sim.commands"
 local topics = require "sim.cli.topics"
 
 return function(release)
-  local list = release:run("old", "./sim help").out:match("\nTopics, for .*")
-  if not list then
-    return "skipped: its help lists no topics"
-  end
+  local list = release:output("old", "./sim help"):match("\nTopics, for .*") or ""
   local count = 0
   for line in list:gmatch("\n    ([^\n]*)") do
     for topic in line:gmatch("[^, ]+") do

@@ -1,4 +1,4 @@
--- Plays programs, and prints what they did. It runs in any release from 0.8.0 on.
+-- Plays programs, and prints what they did. It must also run in the last release.
 --
 --     ./node --lua play.lua PROGRAM..
 --

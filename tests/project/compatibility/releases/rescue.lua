@@ -1,0 +1,62 @@
+-- A Raft node whose script dropped data under the release still serves today, and its copy in
+-- raft.rescue can be read. Today's build adds a copy to that file, and keeps the old one.
+
+local json = require "hearsay.json"
+local shell = dofile("tests/helpers/shell.lua")
+
+local SCRIPT = "tests/project/compatibility/releases/fixtures/forgetful.lua"
+local INIT = '{"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0",'
+  .. '"node_ids":["n0"]}}\n'
+local STEP = 20 -- values that a start adds; enough for a snapshot
+
+-- Keeps the node's input open until it has answered.
+local RUN = [[: >out; (cat; for i in $(seq 600); do grep -q '"in_reply_to":2' out && break; ]]
+  .. "sleep 0.1; done) | ./node --data data forgetful.lua >out; tail -n 1 out; rm out forgetful.lua"
+
+local rescue = {}
+
+-- Starts the node for the n-th time, with these fields, and adds values. Returns the reply.
+local function start(release, side, n, fields)
+  shell.write(release.folders[side] .. "/forgetful.lua",
+    (shell.read(SCRIPT):gsub("FIELDS = {}", ("FIELDS = { %s }"):format(fields))))
+  local request = { type = "add", msg_id = 2, first = (n - 1) * STEP + 1, last = n * STEP,
+    copies = n > 1 }
+  local out = release:output(side, RUN,
+    INIT .. json.encode({ src = "c0", dest = "n0", body = request }) .. "\n")
+  local reply = assert(json.decode(out)).body
+  assert(reply.values, out)
+  local expected = {}
+  for i = 1, request.last do
+    expected[i] = i
+  end
+  release:same(expected, reply.values, "values")
+  return reply
+end
+
+local function count(copies)
+  local found = 0
+  for _ in pairs(copies) do
+    found = found + 1
+  end
+  return found
+end
+
+function rescue.write(release)
+  start(release, "old", 1, '"a", "b", "c"')
+  local copies = start(release, "old", 2, '"a", "b"').copies
+  assert(count(copies) == 1, "the release keeps no copy")
+  release:note("copies", copies)
+end
+
+function rescue.read(release)
+  release:output("old", "cp -R data " .. shell.quote(release.folders.new))
+  local old = release:noted("copies")
+  release:same(old, start(release, "new", 3, '"a", "b"').copies, "copies")
+  local copies = start(release, "new", 4, '"a"').copies
+  release:same(old, copies, "copies beside a new one")
+  release:expect(count(copies) == 2, "raft.rescue has %d copies, not 2", count(copies))
+  release:same(copies, start(release, "new", 5, '"a"').copies, "copies after a restart")
+  return "the copy of a snapshot is whole, and a second one joins it"
+end
+
+return rescue
