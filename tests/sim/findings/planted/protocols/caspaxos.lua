@@ -1,1 +1,0 @@
-../../../../../challenges/examples/caspaxos.lua
