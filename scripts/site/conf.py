@@ -14,7 +14,6 @@ suppress_warnings = ["misc.highlighting_failure"]  # examples leave parts out
 
 html_theme = "furo"
 html_static_path = ["static"]
-html_extra_path = ["moved"]
 html_css_files = ["site.css"]
 html_js_files = ["old_links.js"]
 html_search_scorer = os.path.join(os.path.dirname(__file__), "scorer.js")

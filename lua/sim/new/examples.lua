@@ -11,7 +11,8 @@ local examples = {}
 
 ---@type sim.Example[]
 examples.all = {
-  { name = "go-bug", source = "challenges/examples/go-bug", topic = "go-bug" },
+  { name = "go-bug", source = "challenges/examples/go-bug",
+    topic = "exploring#a-bug-in-a-go-node" },
   { name = "caspaxos", source = "challenges/examples/caspaxos.lua",
     topic = "testing#keep-a-finding-as-a-test" },
   { name = "cart-workload", source = "challenges/examples/cart_workload.lua", topic = "cart" },
@@ -22,7 +23,8 @@ examples.all = {
   { name = "lock", source = "challenges/examples/lock.lua", topic = "hearsay.raft" },
   { name = "lock-workload", source = "challenges/examples/lock_workload.lua",
     topic = "extending#a-workload" },
-  { name = "adapters", source = "challenges/examples/adapters", topic = "libraries" },
+  { name = "adapters", source = "challenges/examples/adapters",
+    topic = "extending#a-consensus-library" },
 }
 
 local IS_SOURCE = { go = true, mod = true, c = true, h = true }

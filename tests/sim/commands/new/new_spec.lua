@@ -24,8 +24,8 @@ describe("./sim new", function()
     local function new(words)
       return sh:run(hearsay .. " new " .. words, { cwd = sh.folder })
     end
-    assert.equal("Wrote go-bug/, .busted for specs. Next:\n  hearsay help go-bug\n",
-      new("go-bug").out)
+    assert.equal("Wrote go-bug/, .busted for specs. Next:\n"
+      .. "  hearsay help exploring#a-bug-in-a-go-node\n", new("go-bug").out)
     assert.equal(0, sh:run("diff -r challenges/examples/go-bug " .. sh:path("go-bug")).status)
     assert.equal(0, new("adapters raft").status)
     assert.equal(0,
