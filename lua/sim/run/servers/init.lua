@@ -33,7 +33,17 @@ Servers.__index = Servers
 
 local servers = {}
 
-local FAST_SYNC = 0.001 -- seconds
+local FAST_SYNC = 0.001 -- seconds; this is also the default of --sync-time
+
+-- Returns whether the servers start without latency, loss and slow disks. Only the values of the
+-- options decide this, so a command that names a default gives the same run as one that omits it.
+---@param opts sim.Description
+---@return boolean
+local function starts_fast(opts)
+  local is_slowed = opts.latency > 0 or opts.network ~= nil or (opts.loss or 0) > 0
+    or opts.sync_time / 1000 ~= FAST_SYNC
+  return is_slowed or opts.fast_start or opts.roles ~= nil
+end
 
 ---@package
 ---@param node table
@@ -60,7 +70,7 @@ function servers.new(world, opts, words)
   local nodes = nodes_of.new(file, ids)
   local self = setmetatable({ world = world, file = file, ids = ids, words = words,
     roles = opts.roles, init_fields = {}, images = {}, is_ready = {}, swallowed = {},
-    is_accepted = {}, starts_fast = opts.fast_start or opts.roles ~= nil,
+    is_accepted = {}, starts_fast = starts_fast(opts),
     client_latency = (opts.client_latency or 0) / 1000 }, Servers)
   for i, id in ipairs(ids) do
     local fields, preparing = launch.fields(file, nodes[i], nodes)
