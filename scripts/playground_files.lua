@@ -5,7 +5,7 @@ local system = require "sim.base.system"
 
 -- Modules below these paths are found by a name that is only known at run time.
 local ROOTS = "lua/playground/init.lua lua/hearsay lua/sim/commands/test.lua "
-  .. "lua/sim/compat/init.lua lua/sim/nemesis/faults lua/sim/network lua/sim/program/languages "
+  .. "lua/sim/nemesis/faults lua/sim/network lua/sim/program/languages "
   .. "lua/sim/report/page lua/sim/workloads lua/sim/graph/builder.lua"
 
 -- The scripts of the pages that show many runs, and what only a spec uses.

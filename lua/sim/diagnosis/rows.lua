@@ -24,7 +24,6 @@
 ---@field depth sim.Depth? the first depth at which the row is shown; default: "essential"
 ---@field log string? the path of a node's log with more details, relative to the run's folder
 ---@field case any the part of the checker's result that the row describes
----@field color string? the colour that a workload has asked for
 ---@field event sim.RowEvent? the same fact as `text`, for a screen to show as a line of a timeline
 
 ---@class (exact) sim.RowEvent
@@ -61,18 +60,18 @@ function rows.event(first, event)
     text = ("At %s, %s."):format(format.seconds(event.time_us * 1000), event.text) }
 end
 
---- Adds a row about the history. For compatibility with workloads of earlier releases, `severity`
---- may be a colour. "yellow" then means a warning if `case` is given, and everything else a remark.
+--- Adds a row about the history. Raises an error at the caller's line if the severity is unknown.
 ---@param label string
 ---@param text string
----@param severity sim.Severity|string?
+---@param severity sim.Severity?
 ---@param case any
 ---@param events sim.RowEvent[]? a timeline that follows the row; only our own workloads pass it
 function Page:row(label, text, severity, case, events)
   local row = { label = label, text = text, severity = severity or self.usual, about = "history",
     case = case }
   if not IS_SEVERITY[row.severity] then
-    row.color, row.severity = severity, severity == "yellow" and case and "warning" or "remark"
+    error(('page:row: expected the severity "error", "warning", "remark" or "figure", got %s')
+      :format(format.short(severity)), 2)
   end
   table.insert(self.rows, row)
   for _, event in ipairs(type(events) == "table" and events or {}) do

@@ -34,7 +34,7 @@ end
 ---@param more any
 ---@return string?
 local function why_unusable(text, finish, cut, more)
-  if finish and not is_callable(finish) then
+  if type(text) == "function" or finish and not is_callable(finish) then
     return ("begin must return a description, and then the function that ends the fault; it "
       .. "returned %s and %s"):format(type(text), type(finish))
   end
@@ -91,9 +91,6 @@ function own.checked(fault)
   function fault.begin(cluster, ...)
     local applied_before = partition.applied_count
     local text, finish, silenced, cut, more = begin(cluster, ...)
-    if type(text) == "function" and finish == nil then
-      text, finish = nil, text
-    end
     local why = why_unusable(text, finish, cut, more)
     failure.need(not why, why and user_code.at(begin, why), failure.BAD_OPTIONS)
     if not (text or finish) and partition.applied_count > applied_before then

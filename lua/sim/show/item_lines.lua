@@ -20,9 +20,8 @@ local TIME = 12 -- the column at which the text of an event begins
 local SOURCE_INDENT, SOURCE_ROWS = 3, 3 -- for one quoted source line
 -- the colour of a label, by the severity of its row
 local LABEL_COLORS = { limit = "UNKNOWN", warning = "UNKNOWN", error = "INVALID" }
--- the colour of a text beside the column of labels, by its severity or the colour of a workload
-local TEXT_COLORS = { limit = "UNKNOWN", warning = "UNKNOWN", remark = "UNKNOWN",
-  yellow = "UNKNOWN" }
+-- the colour of a text beside the column of labels, by its severity
+local TEXT_COLORS = { limit = "UNKNOWN", warning = "UNKNOWN", remark = "UNKNOWN" }
 
 ---@param page sim.ScreenPage
 ---@param event sim.RowEvent|sim.LossEvent
@@ -44,8 +43,7 @@ local function add_row(page, row, label, is_first, form)
   if row.event then
     add_event(page, row.event, form)
   elseif form.has_label_column then
-    page:row(label, text,
-      { color = TEXT_COLORS[row.color or row.severity] or row.color, last_word = log })
+    page:row(label, text, { color = TEXT_COLORS[row.severity], last_word = log })
   elseif label ~= "" then
     page:paragraph(text, { lead = label .. ": ", indent = INDENT, last_word = log,
       lead_color = LABEL_COLORS[row.severity] or "dim" })

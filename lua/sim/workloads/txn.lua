@@ -55,10 +55,10 @@ local function list_of(names)
   return table.concat(names, ", ")
 end
 
-local function explain_case(page, label, text, case, color)
-  page:row(label, text, color or "bold", case)
+local function explain_case(page, label, text, case)
+  page:row(label, text, nil, case)
   for _, line in ipairs(case.explanation) do
-    page:row("", line, color, case)
+    page:row("", line, nil, case)
   end
 end
 

@@ -42,10 +42,14 @@ describe("an error", function()
     { "-w", WORKLOAD, "w.operations.echo.perform = function(_, ask) ask({ type = 'echo', "
       .. "echo = 1 }, function(reply) return reply.a.b end) end", "attempt to index" },
     { "-w", WORKLOAD, "w.words = { good = function() error('no words', 0) end }", "no words" },
+    { "-w", WORKLOAD, "w.words = { note = function(_, page) page:row('A', 'b', 'yellow') end }",
+      "page:row: expected the severity" },
     { "--nemesis", FAULT, 'cluster.wrld:pause("n0")', "attempt to index a nil value" },
     { "--nemesis", FAULT, 'return partition.open_window(cluster, { n0 = { "n9" } }, "apart")',
       'there is nobody called "n9"' },
     { "--nemesis", FAULT, 'return "on", function() return cluster:restart("n9") end', "bad arg" },
+    { "--nemesis", FAULT, 'return partition.apply(cluster, { n0 = { "n1" } })',
+      "begin must return a description, and then" },
     { "--nemesis", FAULT, 'return print, "on"', "begin must return a description, and then" },
     { "--nemesis", FAULT, 'return partition.open_window(cluster, { n0 = "n1" }, "apart")',
       "the links to cut must be a table" },
@@ -89,15 +93,6 @@ describe("an error", function()
 end)
 
 describe("a fault whose begin returns", function()
-  it("only a function is ended by that function, with a warning", function()
-    sh:write("mine.lua",
-      FAULT:format('return partition.apply(cluster, { n0 = { "n1" }, n1 = { "n0" } })'))
-    local ran = sh:run(sh.root .. "/sim test challenges/broadcast_3c.lua --node-count 2 "
-      .. "--time-limit 5 --nemesis mine.lua --nemesis-interval 1", { cwd = sh.folder })
-    assert.equal(0, ran.status, ran.out)
-    assert.matches("✔ VALID.*mine.lua: begin returned no description", ran.out)
-  end)
-
   it("links whose receivers are not nodes gets a warning", function()
     sh:write("mine.lua",
       FAULT:format('return partition.open_window(cluster, { a = { "n1" } }, "")'))
