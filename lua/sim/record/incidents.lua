@@ -18,7 +18,7 @@ local warnings = require "sim.base.warnings"
 ---| "different commits" # a node lacks committed offsets at the end
 ---| "data race" # a program's race detector reported a race
 ---| "graph fails" # a real node could not build the graph
----| "other program" # another program ran in place of the script
+---| "other program" # only in a stored run: another program ran in place of the script
 ---| "no handler"
 ---| "bad field"
 ---| "endless retries"

@@ -167,7 +167,7 @@ return {
     meaning = "the `measure` of your workload's census raised an error" },
   { code = "other program", class = "gap", mark = "DOUBT", traits = { "incident" },
     except = { challenge = "UNKNOWN" },
-    meaning = "an old parameter ran another program in place of your script" },
+    meaning = "only in a stored run: a parameter ran another program in place of your script" },
   { code = "different graphs", class = "violation", mark = "DOUBT", traits = { "incident" },
     meaning = "two nodes disagree on a link of the script's graph" },
   { code = "graph fails", class = "violation", mark = "DOUBT", traits = { "incident" },

@@ -188,12 +188,11 @@ describe("./sim challenge in a folder", function()
     assert.matches(" 6a .* 3e ", sim("heavy", "challenge . --seeds 2").err)
   end)
 
-  it("has no note on the commands of earlier releases", function()
+  it("prints the command that repeats a failed run of source code", function()
     sim("source", "--version")
     sh:write("source/echo.c", "int main(void) { return 1; }\n")
     local ran = sim("source", "challenge 1 --seeds 1")
     assert.equal(1, ran.status)
-    assert.not_matches("earlier release", ran.err)
     assert.matches("Run it again:\n +%S+ test ", ran.out)
   end)
 
