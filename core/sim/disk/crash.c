@@ -1,5 +1,5 @@
-/* Do not change the order of the random draws: a command that a release has printed must reproduce
- * the same run in later releases. In this file, `is_chosen` means that a change survives. */
+/* Do not change the order of the random draws: a command that a user has saved must still reproduce
+ * the same run. In this file, `is_chosen` means that a change survives. */
 #include "sim/disk/crash.h"
 
 #include "sim/disk/changes.h"

@@ -51,8 +51,8 @@ local check = {
   status = "0 valid, 1 invalid, 2 unknown (no verdict), 254 bad options, 255 could not read it",
 }
 
--- Whether the stored results have only values that the new ones have too. Those of an earlier
--- release lack some keys.
+-- Whether the stored results have only values that the new ones have too. The new results may
+-- have more keys.
 local function agrees(stored, judged)
   if type(stored) ~= "table" or type(judged) ~= "table" or stored[1] ~= nil and #stored ~= #judged
     or next(stored) == nil then
@@ -145,7 +145,7 @@ function check.main(opts)
     form = result.form(page, "unsigned"), head = head, store = run.store,
     depth = not page.is_terminal and "all" or nil, reserved = 1 })
   if before then
-    before[verdicts.KEY] = nil -- its words may change from one release to the next
+    before[verdicts.KEY] = nil -- its wording is not part of the result
     page:paragraph("results.json " .. compare(before, keys.results(run)))
   end
   io.stdout:write(page:text())

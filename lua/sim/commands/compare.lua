@@ -171,7 +171,7 @@ local function weigh_faults(goal, opts, rows)
   goal.names_faults = names_faults(opts)
   for _, row in ipairs(opts.merge and rows or {}) do
     goal.needs_faults = goal.needs_faults or parts.has_faults(row)
-    goal.names_faults = goal.names_faults or shared_facts.names_faults(row)
+    goal.names_faults = goal.names_faults or row.header.faults ~= nil
     name = name or parts.challenge(row)
   end
   local task = challenges.tasks[name]
@@ -181,7 +181,7 @@ local function weigh_faults(goal, opts, rows)
   end
 end
 
--- A measure keeps a name that one of our figures got only in a later release.
+-- A script's own measure wins over a figure whose `typed` name it has, such as "redundancy".
 local function prefer_measures(opts, goal, has_measure)
   local function chosen(figure, name)
     local is_own = name and name == figure.typed and has_measure(name)

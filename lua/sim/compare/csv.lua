@@ -14,8 +14,8 @@ local statistics = require "sim.compare.statistics"
 
 local csv = {}
 
--- The figures about how values spread between nodes, in the order of their columns. The second list
--- came in a later release, so its columns follow all columns of the first list.
+-- The figures about how values spread between nodes, in the order of their columns. The columns of
+-- the second list follow all columns of the first list.
 local TRUE_FIGURES = {
   { "graph", "half-median", "p99-median", "all-median", "all", "reached", "hops", "copies", "bytes",
     "busiest-messages", "median-messages", "busiest", "median-bytes" },

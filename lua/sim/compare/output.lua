@@ -52,22 +52,6 @@ function output.encode(row)
   return data
 end
 
--- Files of releases up to 0.16.0 do not separate a row's choice from its condition. The row's name
--- ends with the swept options, and --mix comes last.
----@param row sim.compare.Row
-local function separate_condition(row)
-  row.choice, row.condition = row.unmixed or row.script, {}
-  for name, value in pairs(row.setting or {}) do
-    if name:find("^%-%-[%l-]+$") and name ~= "--mix" then
-      row.choice = row.choice:gsub(" " .. name:gsub("%-", "%%-") .. " %S+", "")
-      row.condition[name] = value
-    end
-  end
-  if row.unmixed then
-    row.condition["--mix"] = row.script:sub(#row.unmixed + 1):match("^ %-%-mix (.+)") or "none"
-  end
-end
-
 --- Converts a JSON object that matches `output.schema` back to a row.
 ---@param data table
 ---@return sim.compare.Row
@@ -91,9 +75,6 @@ function output.decode(data)
       end
     end
     row[one.side] = side
-  end
-  if not (row.choice and row.condition) then
-    separate_condition(row)
   end
   return row
 end

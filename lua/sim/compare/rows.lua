@@ -14,12 +14,14 @@ local statistics = require "sim.compare.statistics"
 local tried = require "sim.verdict.tried"
 local verdicts = require "sim.show.verdict"
 
+--- A side from --merge has `verdict-record`, `tried`, `stats` or `by_seed` only if each of its
+--- parts has that field.
 ---@class sim.compare.Side the combined seeds of a row, either without faults or under faults
 ---@field valid "valid"|"unknown"|"INVALID" the worst verdict
 ---@field defect string? the bug that Maelstrom overlooks, from the first seed that has one
 ---@field verdict-record sim.Verdict? the verdict of the first seed with the worst mark, with that
----   `seed` as a field. Files from releases up to 0.4.0 lack it
----@field tried sim.Tried? the faults that were injected. Files from releases up to 0.4.0 lack it
+---   `seed` as a field
+---@field tried sim.Tried? the faults that were injected
 ---@field is_empty boolean? true if some seed had no successful operation
 ---@field lacks_latency boolean? true if some seed has only the time of its replies, in place of a
 ---   latency of the workload. Files for --merge do not store it
@@ -27,10 +29,10 @@ local verdicts = require "sim.show.verdict"
 ---   figure about how values spread, is missing if any seed lacks it, as when values never reached
 ---   all nodes
 ---@field graph string? the topology that the nodes used; nil unless the spread of values was traced
----@field stats sim.compare.Statistics? the means of the seeds. Files from early releases lack them
+---@field stats sim.compare.Statistics? the means of the seeds
 ---@field standing sim.compare.Standing? how these runs fare against the other choices under the
 ---   same condition. The runs under the default partitions have no standing
----@field by_seed sim.compare.BySeed? the figures of each seed. Files from early releases lack them
+---@field by_seed sim.compare.BySeed? the figures of each seed
 
 ---@class sim.compare.Row
 ---@field script string the command with all swept values
@@ -48,7 +50,7 @@ local verdicts = require "sim.show.verdict"
 ---@field overlaps {script: string, topology: string}[]? in the best row, the other rows within the
 ---   limits that are not clearly more expensive
 ---@field is_tied true? set in the best row and in rows with the same figures, if there are any
----@field header sim.compare.Header? files from releases up to 0.16.0 lack it
+---@field header sim.compare.Header? what the screen says about the runs; set once they have ended
 ---@field options string[]? the options of the runs, which sim.store.parts sets
 ---@field format integer? the version of the file format for --merge, which sim.store.parts sets
 
@@ -216,18 +218,6 @@ function rows.by_name(all, name_of)
   return list
 end
 
--- Warns if only some files have statistics. Earlier releases wrote none, and the means of only some
--- seeds would mislead, so those rows get no means.
----@param list sim.Part[]
-local function warn_of_missing_statistics(list)
-  local without = lists.filter(list, function(part) return not part.data.stats end)
-  if without[1] and #without < #list then
-    io.stderr:write(format.clean(("hearsay: warning: %s is from an earlier release and has only "
-      .. "the worst figures, so its rows have no means and no metrics"):format(without[1].path)),
-      "\n")
-  end
-end
-
 --- Merges the --json files of several machines. The machines may have divided either the seeds or
 --- the scripts among them.
 ---@param line sim.CommandLine
@@ -236,7 +226,6 @@ end
 function rows.merge(line)
   local list = parts.read(line, "compare", output.schema)
   parts.check_options(list)
-  warn_of_missing_statistics(list)
   local merged, by_name = {}, {}
   for _, part in ipairs(list) do
     local name = rows.id(part.data)

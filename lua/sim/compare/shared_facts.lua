@@ -1,10 +1,8 @@
 --- Finds what all rows of a comparison have in common, for its header.
 
-local challenges = require "sim.options.challenges"
 local format = require "sim.base.format"
 local header = require "sim.show.header"
 local lists = require "sim.base.lists"
-local parts = require "sim.store.parts"
 
 --- What the screen says about a row's runs besides their figures. Files for --merge store it.
 ---@class (exact) sim.compare.Header
@@ -34,27 +32,11 @@ function shared_facts.of_run(row, run, outcome)
   return facts
 end
 
---- Whether the user has named the faults of a row from --merge. Files of releases up to 0.16.0 have
---- only the options, among which a challenge may have put its own faults.
----@param row sim.compare.Row
----@return boolean
-function shared_facts.names_faults(row)
-  if row.header then
-    return row.header.faults ~= nil
-  end
-  local task = challenges.tasks[parts.challenge(row)]
-  return parts.has_faults(row) and not (task and challenges.describe(task).given.nemesis)
-end
-
---- Returns what all rows share. If a row is from a release up to 0.16.0, the facts are its options.
+--- Returns what all rows share.
 ---@param rows sim.compare.Row[]
 ---@return sim.compare.Header
 function shared_facts.of_rows(rows)
-  local headers = lists.map(rows, function(row) return row.header end)
-  if #headers < #rows then
-    return { facts = lists.map(rows[1].format and rows[1].options or {}, format.clean) }
-  end
-  local first = headers[1]
+  local first = assert(rows[1].header)
   local facts = lists.filter(first.facts, function(fact)
     return not lists.find(rows, function(row) return not lists.contains(row.header.facts, fact) end)
   end)

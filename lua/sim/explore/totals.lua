@@ -306,7 +306,7 @@ local function restore(failed)
   local program, arguments = failed.command:match("^(.-) test (.*)$")
   failed.words = { program or failed.command, "test", arguments }
   for _, result in ipairs({ failed, failed.shrunk }) do
-    result.account = accounts.of_record(result[verdicts.KEY], result.verdict)
+    result.account = accounts.of_record(result[verdicts.KEY])
   end
 end
 
@@ -319,8 +319,7 @@ function totals.merge(line)
   parts.join(self, list)
   for _, part in ipairs(list) do
     add(self, part.data)
-    tried.add(self.tried, part.data.tried or tried.new())
-    self.tried["is-partial"] = self.tried["is-partial"] or not part.data.tried or nil
+    tried.add(self.tried, part.data.tried)
   end
   table.sort(self.failures, function(a, b) return a.seed < b.seed end)
   for i = 2, #self.failures do

@@ -1,5 +1,5 @@
 --- Warns about options that the user typed and that have no effect, such as --topology for the echo
---- workload. They are not errors, because earlier releases accepted them.
+--- workload. They are not errors, because the run is the same without them.
 ---
 --- This file has the rules that apply to every command. A command adds its own rules in its
 --- function `why_unused`.

@@ -2,8 +2,7 @@
 ---
 --- A message is lost if it is in this record and no copy of it arrived. If it did not arrive but is
 --- not in the record, it was still on its way when the run ended, for example to a paused node.
---- Runs stored by releases up to 0.14.0 have no record, so none of their messages is known to be
---- lost.
+--- If a run has no record, none of its messages is known to be lost.
 
 ---@alias sim.DropReason
 ---| "partition" a cut separated the receiver from the sender

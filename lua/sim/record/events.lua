@@ -28,7 +28,6 @@ local timeline = require "sim.record.timeline"
 ---@field is_child true? true if the process was a child of one of the node's programs
 ---@field how string? an exit in words, such as "exited with status 1"
 ---@field last_error string? the line of the log that explains an exit
----@field summary string? describes an exit in runs stored by 0.7.0, which have no `how`
 
 ---@class sim.EventLog
 ---@field list sim.NodeEvent[]

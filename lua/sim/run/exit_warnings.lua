@@ -26,7 +26,7 @@ function exit_warnings.summary(run, exit)
     return ("a child process of %s %s"):format(node, event.how)
   end
   local when = event.is_restarted and (WHEN[exit.cause] or "") or " after SIGTERM"
-  return event.summary or ("%s %s%s%s"):format(node, event.how, when, exit_warnings.quote(event))
+  return ("%s %s%s%s"):format(node, event.how, when, exit_warnings.quote(event))
 end
 
 ---@param run sim.Run

@@ -131,7 +131,7 @@
 ---@field stale_reads table[]? old answers of seq-kv that made a counter wrong
 ---@field overwrites sim.Overwrites? the lost updates at the key-value services, if there were any
 ---@field journal string? the text of messages.jsonl, if `on_start` has called world:journal
----@field drops string? the text of drops.jsonl, see sim.record.drops; nil up to release 0.14.0
+---@field drops string? the text of drops.jsonl, see sim.record.drops; nil without a record
 ---@field start_us integer when the load began, on the world's clock
 ---@field duration_us integer
 ---@field spread table? how the values of broadcast and sets really spread, see sim.spread

@@ -16,12 +16,9 @@ local NAMED = 4 -- the most values of a gauge, and the most nodes per value, tha
 ---@param measure sim.Measure
 ---@return string
 function shown.last(name, measure)
-  if not measure.last then -- runs stored by 0.10.0 lack the last value
-    return (measure.min < measure.max and "at most " or "") .. format.number(measure.max)
-  end
-  local by_value = {}
-  for _, id in ipairs(sorted.keys(measure.last)) do
-    lists.add(by_value, measure.last[id], id)
+  local last, by_value = assert(measure.last), {}
+  for _, id in ipairs(sorted.keys(last)) do
+    lists.add(by_value, last[id], id)
   end
   local values = sorted.keys(by_value)
   table.sort(values, function(a, b) return a > b end)
@@ -35,12 +32,26 @@ function shown.last(name, measure)
   end) .. (is_behind and " not acknowledged to this leader" or "")
 end
 
+-- Splits the names of the measures into the gauges, which have a last value for each node, and the
+-- other measures.
+---@param measures table<string, sim.Measure>?
+---@return string[] states
+---@return string[] others
+local function split(measures)
+  local states, others = {}, {}
+  for _, name in ipairs(sorted.keys(measures or {})) do
+    table.insert(assert(measures)[name].last and states or others, name)
+  end
+  return states, others
+end
+
 --- Adds a table of the measures to a page of the screen, without the gauges.
 ---@param page sim.ScreenPage
 ---@param measures table<string, sim.Measure>?
 function shown.add_table(page, measures)
   local rows = { { "Metrics", table.unpack(KEYS) } }
-  for _, name in ipairs(gauges.without(sorted.keys(measures or {}))) do
+  local _, others = split(measures)
+  for _, name in ipairs(others) do
     local row, measure = { name }, assert(measures)[name]
     local is_event = measure.min == 1 and measure.max == 1
     for i, key in ipairs(is_event and { "count" } or KEYS) do
@@ -58,7 +69,7 @@ end
 ---@param measures table<string, sim.Measure>?
 function shown.add(page, measures)
   shown.add_table(page, measures)
-  local states = lists.filter(sorted.keys(measures or {}), gauges.has)
+  local states = split(measures)
   if measures and states[1] then
     page:row("Metrics", "last sample (nodes take one each second)")
     for _, name in ipairs(states) do

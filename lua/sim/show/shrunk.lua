@@ -96,7 +96,7 @@ local function why_unfinished(found)
     return "The time for shrinking ran out, so a smaller run may fail too."
   elseif found.unfinished then
     return "Shrinking was interrupted, so a smaller run may fail too."
-  elseif found["go-on"] then -- files of earlier releases lack `out-of-budget`
+  elseif found["go-on"] then
     return "Shrinking stopped at its limit of work, so a smaller run may fail too."
   elseif found.minimal == false then
     return "Parts of this run are still random, and some of them may be unnecessary."

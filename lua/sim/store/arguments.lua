@@ -4,7 +4,6 @@
 
 local description = require "sim.options.description"
 local extension = require "sim.base.extension"
-local lists = require "sim.base.lists"
 local parser = require "sim.options.parser"
 local sources = require "sim.base.sources"
 local urls = require "sim.base.urls"
@@ -13,13 +12,7 @@ local ANY_FAULT = "return { begin = function() end }" -- judging a run never sta
 local NUMBERS = { ["time-limit"] = true, ["nemesis-interval"] = true, rate = true }
 local LARGEST = 1e12 -- the most seconds whose microseconds fit an integer
 
--- The options of `test` that do not affect a run. A run stored in format 1 may list them, so the
--- parser must accept them.
-local STORED = { name = "test", takes_run = true, options = {
-  { name = "test-count", takes = "N" }, { name = "store", takes = "DIR" }, { name = "json" },
-  { name = "log-stderr" }, { name = "log-net-send" }, { name = "log-net-recv" },
-  { name = "no-report" }, { name = "edn" }, { name = "open" },
-} }
+local STORED = { name = "test", takes_run = true, options = {} } -- only the options of a run
 
 local arguments = {}
 
@@ -49,28 +42,13 @@ local function take_apart(words)
   return table.move(words, i, #words, #rest + 1, rest), taken, faults
 end
 
--- Returns whether a stored run used WebAssembly although its arguments do not say so. Up to release
--- 0.3.0, source code was built for WebAssembly by default. Every other run in virtual time has an
--- option or a file extension that identifies its engine.
----@param run table the content of run.json
----@param opts sim.Description
----@return boolean
-local function is_unnamed_wasm(run, opts)
-  local words = lists.append(lists.append({}, opts.bin or {}), opts.args)
-  return run.fingerprint ~= nil and not (opts.native or opts.virtual_time or opts.real_time)
-    and not lists.filter(words, function(word)
-      return word:find("%.lua$") or word:find("%.wasm$")
-    end)[1]
-end
-
 --- Turns a stored run's arguments into its options (a sim.Description), without locating its
 --- program.
 ---@param run table the content of run.json
 ---@param copies table<string, string> the user's files stored with the run; see sim.base.sources
----@param live_nodes fun(): string[] returns the node ids, if the run used --live
 ---@return sim.Description? opts
 ---@return string? why
-function arguments.parse(run, copies, live_nodes)
+function arguments.parse(run, copies)
   local words, taken, faults = take_apart(run.arguments)
   for _, path in ipairs(faults) do
     if not copies[path] and path ~= run.workload then
@@ -82,20 +60,20 @@ function arguments.parse(run, copies, live_nodes)
     sources.reset(copies)
   end
   if taken.live then
-    words = { "--bin=live", "--nodes=" .. table.concat(live_nodes(), ","), table.unpack(words) }
+    words = { "--bin=live", "--nodes=" .. table.concat(run.nodes, ","), table.unpack(words) }
   end
   local line, why = parser.parse(words, STORED)
   if not line then
     return nil, why
   end
   ---@type table<string, any>
-  local changes = { wasm = is_unnamed_wasm(run, line.run) or nil, roles = run.roles }
+  local changes = { roles = run.roles }
   for name, text in pairs(taken) do
     changes[name] = tonumber(text)
   end
   if taken.live then
     run.script = urls.hide(run.script)
-    changes.live = { place = urls.hide(taken.live), nodes = live_nodes() }
+    changes.live = { place = urls.hide(taken.live), nodes = run.nodes }
     changes.bin, changes.nodes = false, false
   end
   return description.vary(line.run, changes), nil

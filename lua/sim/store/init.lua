@@ -26,6 +26,7 @@ local late_replies = require "sim.diagnosis.late_replies"
 local lists = require "sim.base.lists"
 local measures = require "sim.run.measures"
 local membership = require "sim.checkers.membership"
+local migration = require "sim.store.run_migration"
 local mute_nodes = require "sim.diagnosis.mute_nodes"
 local node_events = require "sim.record.events"
 local partition = require "sim.nemesis.partition"
@@ -38,7 +39,6 @@ local profile = require "sim.show.profile"
 local provenance = require "sim.run.provenance"
 local read_texts = require "sim.store.read_texts"
 local reads = require "sim.base.reads"
-local released = require "sim.compat.stored_runs"
 local results = require "sim.run.results"
 local roles = require "sim.server.roles"
 local schema = require "sim.base.schema"
@@ -54,7 +54,7 @@ local value = require "sim.base.value"
 local verdicts = require "sim.show.verdict"
 local workloads = require "sim.workloads"
 
-local FORMAT = 2 -- the version of run.json; sim.store.format_1 reads the one before it
+local FORMAT = 2 -- the version of run.json; sim.store.run_migration converts older runs
 local EMPTY_LOGS = 10000 -- a cluster with more nodes stores none
 local HISTORY_IN_MEMORY = 32 << 20 -- bytes; a longer history.jsonl is written line by line
 
@@ -286,15 +286,6 @@ local function read(folder, name)
     program.sim))
 end
 
--- The ids of a real cluster. Before run.json had them, they were n0, n1, .., each with a log.
-local function live_nodes(run, folder)
-  local ids = { "n0" }
-  while system.exists(("%s/node-logs/n%d.log"):format(folder, #ids)) do
-    ids[#ids + 1] = "n" .. #ids
-  end
-  return run.nodes or ids
-end
-
 local function read_copies(run, folder)
   local copies = {}
   for i, name in ipairs(run.sources or {}) do
@@ -319,22 +310,18 @@ end
 local function read_meta(encoded, folder)
   local run, why = decode(encoded, object({ format = known_format, arguments = schema.list(text) },
     { nodes = schema.list(text), sources = schema.list(text) }))
-  if run and run.format == 1 then
-    why = require("sim.store.format_1").upgrade(run, read_results(folder))
-    need(not why, why and format.clean(why))
-  end
   if run then
-    released.mend_lists(run)
+    why = migration.reshape(run, function() return read_results(folder) end)
+    need(not why, why and format.clean(why))
   end
   why = why or object(KEPT, KEPT_IF_THERE)(run)
   if not why and not extension.is_file(run.workload) then
     why = one_of(workloads.names)(run.workload, "workload")
   end
   if not why then
-    run.events = run.events or released.events(run)
-    run.incidents = run.incidents or released.incidents(run)
-    run.opts, why = arguments.parse(run, read_copies(run, folder),
-      function() return live_nodes(run, folder) end)
+    migration.complete(run, folder)
+    run.opts, why = arguments.parse(run, read_copies(run, folder))
+    run.opts = run.opts and migration.options(run, run.opts)
     why = why and "arguments: " .. why or spread_schema.misfit(run.picture, #run.opts.nodes)
   end
   for _, window in ipairs(not why and run.faults or {}) do
@@ -411,8 +398,8 @@ local function check_messages(journal)
     number = number + 1
     if line:find("%S") then
       local event, why = value.decode(line)
-      if event == nil then -- up to 0.8.0, a segment could be cut behind the end of its data
-        line = line:gsub('"}?","is_cut":true}}}$', '"}}}')
+      if event == nil then
+        line = migration.message(line)
         event = value.decode(line)
       end
       if event == nil then
@@ -431,7 +418,7 @@ local function read_run(folder)
     and declared.replay(declared.find(workloads.get(run.workload).services), run.services,
       run.opts.seed, run.start_us)
   run.journal = need(check_messages(read(folder, "messages.jsonl")))
-  if system.exists(folder .. "/drops.jsonl") then -- releases up to 0.14.0 did not write it
+  if system.exists(folder .. "/drops.jsonl") then
     run.drops = need(drops.check(read(folder, "drops.jsonl")))
   end
   run.results = read_results(folder)

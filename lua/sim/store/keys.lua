@@ -1,5 +1,5 @@
 --- Adds keys such as `exceptions` and `doubt` to results.json. They repeat parts of the verdict, in
---- the form that Maelstrom and our earlier releases use.
+--- the flat form of Maelstrom's results.
 
 local copy_of = require "sim.base.copy"
 local finding = require "sim.verdict.finding"
@@ -67,8 +67,7 @@ function keys.figures(run, decision)
   return figures
 end
 
---- Returns the verdict in a results.json as a word such as "DEFECT". It also reads the files of
---- earlier releases.
+--- Returns the verdict in a results.json as a word such as "DEFECT".
 ---@param stored table
 ---@return sim.Mark? # nil if the results have no verdict
 function keys.mark(stored)

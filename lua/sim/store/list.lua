@@ -6,6 +6,7 @@ local json = require "hearsay.json"
 local keys = require "sim.store.keys"
 local lists = require "sim.base.lists"
 local maelstrom_run = require "sim.store.maelstrom_run"
+local migration = require "sim.store.run_migration"
 local results = require "sim.run.results"
 local system = require "sim.base.system"
 local verdicts = require "sim.show.verdict"
@@ -34,9 +35,8 @@ end
 -- another version.
 local function describe(listed, meta, built)
   listed.verdict, listed.script = keys.mark(built), text_of(meta.script)
-  local record = built[verdicts.KEY] -- releases up to 0.4.0 stored only the verdict line
-  listed.text = type(record) == "table" and text_of(record.headline)
-    or (text_of(meta.verdict) or ""):gsub("^%u+: ", "")
+  migration.results(built, meta)
+  listed.text = text_of(built[verdicts.KEY].headline) or ""
   if built["valid?"] == true and listed.verdict ~= "VALID" then -- "in Maelstrom, but .."
     listed.text = "Valid " .. listed.text
   end

@@ -6,8 +6,8 @@
 ---
 --- `"format": 2, "script-hash": "8c1f..", "options": ["--rate 20"], "seed-ranges": [[1, 1000]]`
 ---
---- Parts in format 1 have no label. They are read with a warning, since we cannot check that they
---- belong together.
+--- sim.store.part_migration converts older parts. Some of them have no label, so we cannot check
+--- that they belong together.
 
 local build = require "sim.program.build"
 local description = require "sim.options.description"
@@ -18,6 +18,7 @@ local groups = require "sim.options.groups"
 local json = require "hearsay.json"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
+local migration = require "sim.store.part_migration"
 local program = require "cli.program"
 local schema = require "sim.base.schema"
 local sorted = require "hearsay.sorted"
@@ -126,7 +127,7 @@ end
 ---@param data table
 ---@return boolean
 function parts.has_faults(data)
-  return lists.find(data.format and data.options or {}, function(word)
+  return lists.find(data.options or {}, function(word)
     return lists.contains(sources.options, option_of(word))
   end) ~= nil
 end
@@ -135,7 +136,7 @@ end
 ---@param data table
 ---@return string?
 function parts.challenge(data)
-  return lists.map(data.format and data.options or {}, function(word)
+  return lists.map(data.options or {}, function(word)
     return word:match("^%-%-challenge (.+)")
   end)[1]
 end
@@ -157,8 +158,8 @@ end
 --- Reads the files given to --merge. Raises a failure for a file that `command --json` did not
 --- write.
 ---@param line sim.CommandLine the command line, whose `args` are the files
----@param command string "explore", whose file is one part, or "compare", whose file is a list of
----   parts
+---@param command "explore"|"compare" a file of explore is one part, and a file of compare is a list
+---   of parts
 ---@param figures function the schema of a part, see sim.base.schema
 ---@return sim.Part[]
 function parts.read(line, command, figures)
@@ -166,7 +167,7 @@ function parts.read(line, command, figures)
   failure.need(paths[1],
     ("--merge: expected files that %s %s --json wrote"):format(program.sim, command),
     failure.BAD_OPTIONS)
-  local found, unlabelled = {}, {}
+  local found = {}
   for _, path in ipairs(paths) do
     local text, why = system.read(path)
     text = failure.need(text,
@@ -179,20 +180,11 @@ function parts.read(line, command, figures)
     end
     for _, data in ipairs(is_list and content or { content }) do
       check_part(data, path, command, figures)
-      if data.format then -- earlier releases also listed options that do not affect a run
-        data.options = lists.filter(data.options, function(word)
-          return not line.is_neutral[option_of(word)]
-        end)
-      end
+      migration.upgrade(data, command, line.is_neutral)
       found[#found + 1] = { path = path, data = data }
     end
-    unlabelled[#unlabelled + 1] = not found[#found].data.format and path or nil
   end
-  if unlabelled[1] and paths[2] then
-    io.stderr:write(format.clean(("hearsay: warning: %s: format 1 does not record the script and "
-      .. "the options, so they are not compared"):format(format.list(unlabelled, 3, tostring))),
-      "\n")
-  end
+  migration.warn_of_gaps(found, #paths)
   return found
 end
 
@@ -212,21 +204,11 @@ function parts.check_options(list)
   end
 end
 
--- Returns a part's seeds as a list of {first, last} ranges, or nil if the part does not record
--- them.
-local function ranges_of(data)
-  if data.format then
-    return data["seed-ranges"]
-  elseif data.seed and data.seeds then
-    return { data.seeds > 0 and { data.seed, data.seed + data.seeds - 1 } or nil }
-  end
-end
-
 -- Merges the seed ranges of all parts. Raises a failure if a seed occurs twice.
 local function join_ranges(list)
   local all = {}
   for _, part in ipairs(list) do
-    for _, range in ipairs(ranges_of(part.data) or {}) do
+    for _, range in ipairs(part.data["seed-ranges"] or {}) do
       all[#all + 1] = { first = range[1], last = range[2], path = part.path, place = #all }
     end
   end
@@ -248,27 +230,6 @@ local function join_ranges(list)
   return joined
 end
 
--- Makes the few checks that are possible for parts in format 1, which do not record what ran. It
--- rejects a part that repeats a fingerprint or a file name. It also rejects parts whose failures
--- name different scripts.
-local function check_unlabelled(list)
-  local seen, named = {}, nil
-  for _, part in ipairs(list) do
-    local key = not ranges_of(part.data) and (part.data.fingerprint or part.path)
-    if seen[key] then
-      refuse("%s and %s are the same part; it would count twice", seen[key], part.path)
-    elseif key then
-      seen[key] = part.path
-    end
-    local failed = part.data.failures and part.data.failures[1]
-    local script = failed and failed.command:match("([^%s/\"']+%.lua)")
-    if script and named and named.script ~= script and not (named.format and part.data.format) then
-      refuse("%s and %s ran different scripts", named.path, part.path)
-    end
-    named = named or script and { script = script, path = part.path, format = part.data.format }
-  end
-end
-
 --- Sets the label of a merged result. Raises a failure unless the parts ran the same script with
 --- the same options and different seeds. The result gets no label if any part lacks one.
 ---@param sum table
@@ -282,7 +243,7 @@ function parts.join(sum, list)
     end
   end
   parts.check_options(list)
-  check_unlabelled(list)
+  migration.check_unlabelled(list)
   local ranges = join_ranges(list)
   local label = #labelled == #list and list[1].data or {}
   sum.format, sum["script-hash"], sum.options = label.format, label["script-hash"], label.options

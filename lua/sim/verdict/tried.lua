@@ -29,7 +29,7 @@ local schema = require "sim.base.schema"
 ---@field left-out sim.Omission[]
 ---@field checks-off sim.Omission[]
 ---@field unknown sim.Unknowns[]
----@field is-partial true? true if some seeds ran with a release that did not keep this record
+---@field is-partial true? true if some merged seeds came without this record
 
 local tried = {
   PARTIAL = "Some seeds ran with an earlier release, which did not record all this.",

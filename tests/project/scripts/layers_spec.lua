@@ -10,7 +10,7 @@ describe("scripts/lint/lua-layers", function()
     assert.equal("", sh:run("scripts/lint/lua-layers").out)
   end)
 
-  it("finds requires that point upward, old names and new folders", function()
+  it("finds requires that point upward, unknown layers and new folders", function()
     sh:run("mkdir -p lua/sim/base lua/sim/run lua/sim/extra lua/hearsay lua/cli", here)
     sh:write("lua/sim/base/a.lua", 'local b = require "sim.base.b", require("sim.run.b")\n')
     sh:write("lua/sim/run/b.lua", 'require "sim.base.a"\nrequire "sim.lists"\n')
@@ -22,7 +22,7 @@ describe("scripts/lint/lua-layers", function()
       "lua/hearsay/d.lua:2: lua/hearsay must not require the simulator",
       "lua/sim/base/a.lua:1: sim.base must not require sim.run, which is above it",
       "lua/sim/extra/c.lua: lua/sim/extra is not in the list of layers",
-      "lua/sim/run/b.lua:2: sim.lists is not a layer; is it an old name?",
+      "lua/sim/run/b.lua:2: sim.lists is not a layer",
     }, shell.lines(sh:run(shell.quote(sh.root) .. "/scripts/lint/lua-layers", here).out))
   end)
 end)
@@ -38,7 +38,7 @@ describe("the check of layers", function()
 
   it("refuses each way in which the library could load the simulator", function()
     local refused = { 'pcall(require, "sim.base.a")', "require [[sim.base.a]]",
-      'require "sim/base/a"', 'require("sim." .. name)', 'require "sim.compat.faults"',
+      'require "sim/base/a"', 'require("sim." .. name)', 'require "sim.nemesis.faults"',
       'require "playground"', 'pcall(require, "hearsay.world")' }
     sh:write("lua/hearsay/a.lua", table.concat(refused, "\n")
       .. '\nrequire "hearsay.machines"\nrequire "simple"\n')

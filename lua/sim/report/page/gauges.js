@@ -3,8 +3,8 @@
 
 /**
  * @typedef {[from: number, to: number, value: number]} Step
- * @typedef {{name: string, last: string, min: number, max: number, steps?: Record<string, Step[]>,
- *   dots?: number[][]}} Gauge a run of 0.10.0 or before has dots, whose nodes are unknown
+ * @typedef {{name: string, last: string, min: number, max: number,
+ *   steps: Record<string, Step[]>}} Gauge
  */
 
 const ROLE_GAUGE = "raft role", RAFT_ROLES = ["seeks", "follows", "leads"];
@@ -84,10 +84,6 @@ function drawGauge(gauge, data, shared, width) {
     label: `${gauge.name} over time, from ${number(gauge.min)} to ${number(gauge.max)}.` });
   const x = (/** @type {number} */ us) => f.x(Math.min(end, Math.max(0, us)));
   shade(f, data.faults);
-  if (gauge.dots) {
-    f.area.append(shared.dots(gauge.dots.map(([us, value]) => [x(us), f.y(value)]), 3));
-    return shared.figure([h("b", {}, gauge.name), " of all nodes"], f.svg);
-  }
   rows.forEach(({ name, place, steps }, i) => {
     const shift = (i - (rows.length - 1) / 2) * Math.min(1.5, 8 / rows.length); // so that all show
     const d = steps.map(([from, to, value], k) =>
@@ -113,7 +109,7 @@ hearsay.panel({
       table(["metric", "last sample"],
         data.gauges.map((gauge) => [gauge.name, gauge.last]), "Raft", [0, 1]),
       grid));
-    for (const gauge of data.gauges.filter((g) => g.name !== ROLE_GAUGE || g.dots)) {
+    for (const gauge of data.gauges.filter((g) => g.name !== ROLE_GAUGE)) {
       const box = grid.appendChild(h("div", {}));
       responsive(box, (/** @type {number} */ width) =>
         box.replaceChildren(drawGauge(gauge, data, shared, width)));

@@ -82,7 +82,7 @@
   // Each has `value`, `start` (when the first node had it), `took`, `missing` (nodes), `carriers`
   // (messages), and for each server `learned`:
   // {at, by (the message; null if only a read shows it), from (the node; null for
-  // a client)}. `isTraced` is the simulator's finding. In runs of earlier releases it says that
+  // a client)}. `isTraced` is the simulator's finding. In a run without journeys it says that
   // messages explain at least half of what nodes told each other.
   hearsay.spreads = (data) => data.spreads ??= spreads(data);
   function spreads(data) {

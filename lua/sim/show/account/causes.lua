@@ -27,7 +27,7 @@ local causes = {}
 ---@param incident sim.Incident
 ---@return string
 local function where_raised(run, incident)
-  local count = incident.node_count or 1 -- runs stored by earlier releases lack this count
+  local count = assert(incident.node_count)
   if count == 1 then
     return incident.node
   elseif count == run.opts.node_count then

@@ -17,7 +17,6 @@ local marks = require "sim.verdict.marks"
 local next_step = require "sim.show.next_step"
 local order = require "sim.show.account.order"
 local sources = require "sim.nemesis.sources"
-local wordings = require "sim.show.account.wordings"
 
 ---@alias sim.Word "VALID"|"WARNING"|"UNKNOWN"|"INVALID"
 
@@ -57,7 +56,7 @@ local function build(run, decision)
   local headline = headlines.of(run, decision)
   local items = build_items(run, decision, headline)
   return { mark = decision.mark, valid = decision.valid, policy = run.policy,
-    kind = cause and (wordings[cause.code].old_kind or cause.code) or "valid",
+    kind = cause and cause.code or "valid",
     headline = headline.text, short_headline = headline.short,
     defect_headline = headline.defect,
     is_qualified = decision.valid == true and decision.mark ~= "VALID",
@@ -117,15 +116,10 @@ function accounts.with(account, items)
     { items = order.arrange(lists.append(lists.append({}, account.items), items)) })
 end
 
---- Returns the account of a failure that a file has as a verdict record. Releases up to 0.4.0 wrote
---- only a line such as "INVALID: 3 values lost".
----@param record sim.Verdict?
----@param line string
+--- Returns the account of a failure that a file has as a verdict record.
+---@param record sim.Verdict
 ---@return sim.Account
-function accounts.of_record(record, line)
-  if type(record) ~= "table" or not (record.mark and record.headline) then
-    return accounts.new("INVALID", "failure", (line:gsub("^INVALID: ", "")))
-  end
+function accounts.of_record(record)
   local account = accounts.new(record.mark, record.kind, record.headline)
   account.is_qualified, account.policy = account.valid == true, record.policy
   return accounts.with(account, items_of.of_rows(record.rows or {}))

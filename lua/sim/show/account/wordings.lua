@@ -35,8 +35,6 @@ local timing = require "sim.show.account.timing"
 ---   accept the behaviour if it is intended; used if the finding decides the verdict
 ---@field next sim.StepKind|"none"|nil the command to suggest if the finding decides the verdict;
 ---   default: "report"
----@field old_kind sim.Code? the `kind` that earlier releases reported for it, which programs that
----   read `kind` still get
 
 ---@type sim.Items
 local function no_items()
@@ -57,7 +55,7 @@ return {
   ["script error"] = { headline = "alone", topic = "other script error", next = "story" },
   ["slow reply"] = { phrase = timing.slow_reply },
   ["late"] = { phrase = timing.delay, next = "story" },
-  ["late recovery"] = { phrase = timing.delay, next = "story", old_kind = "late" },
+  ["late recovery"] = { phrase = timing.delay, next = "story" },
   ["stuck"] = { headline = "alone", remedies = remedies.of_recovery, next = "story" },
   ["history"] = { phrase = phrases.refuted, headline = "history", evidence = history.refuted,
     explains = { "different commits" }, remedies = remedies.of_history, next = "story" },
@@ -70,11 +68,10 @@ return {
   ["no success"] = { phrase = phrases.no_success, headline = "success",
     evidence = nodes.no_success, topic = "no success", next = "story" },
   ["nothing to judge"] = { phrase = phrases.refuted, headline = "history",
-    evidence = history.checked, old_kind = "too little" },
+    evidence = history.checked },
   ["checker failed"] = { phrase = phrases.checker_failed, evidence = nodes.checker_failed,
     topic = "remark" },
-  ["undecided"] = { phrase = phrases.unknown, evidence = history.checked,
-    old_kind = "too little" },
+  ["undecided"] = { phrase = phrases.unknown, evidence = history.checked },
   ["too little"] = { phrase = phrases.unknown, evidence = history.checked },
   ["no final read"] = { phrase = phrases.no_final_read, headline = "doubt" },
   ["contradiction"] = { phrase = phrases.contradiction },

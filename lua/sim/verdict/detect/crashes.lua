@@ -5,20 +5,15 @@ local incidents = require "sim.record.incidents"
 
 local SOURCE_LINE = "[%w_.-]+%.%a+:%d+" -- matches the file and line in an error message
 
--- Returns the finding code for a problem. Releases up to 0.4.0 stored no code, so for their runs it
--- is derived from `problem.rule`. A problem with neither a finding code nor a rule, such as a node
--- that a simulator limit ended, gets "no answer".
+-- Returns the finding code for a problem. A problem without one, such as a node that a simulator
+-- limit ended, gets "no answer".
 ---@param problem sim.Problem
 ---@return sim.Code
 local function code_of(problem)
   if finding.is_code(problem.code) then
     return problem.code --[[@as sim.Code]]
-  elseif problem.rule == "stuck" then
-    return "stuck"
-  elseif problem.rule == "script errors" then
-    return "script error"
   end
-  return problem.rule and "broken fact" or "no answer"
+  return "no answer"
 end
 
 ---@param code sim.Code

@@ -53,7 +53,7 @@ describe("the history.edn of one's own workload", function()
     sim("check history.edn -w own.lua")
   end)
 
-  it("needs no :result for an empty reply, as in the histories of 0.6.0", function()
+  it("needs no :result for an empty reply", function()
     sh:write("history.edn", (sh:read("store/latest/history.edn")
       :gsub("(:f :p%a+, :value %w+), :result true", "%1")))
     sim("check history.edn -w own.lua")

@@ -6,6 +6,7 @@ local figures = require "sim.compare.figures"
 local labels = require "sim.compare.labels"
 local limits = require "sim.compare.limits"
 local lists = require "sim.base.lists"
+local migration = require "sim.store.part_migration"
 local output = require "sim.compare.output"
 local pages = require "sim.show.page"
 local piped = require "sim.compare.piped"
@@ -20,6 +21,7 @@ local function row_of(script, messages, most, more)
   for key, value in pairs(more or {}) do
     data[key] = value
   end
+  migration.upgrade(data, "compare", {})
   return output.decode(data)
 end
 
@@ -84,6 +86,16 @@ it("a row of an earlier release gets its choice and its condition from its name"
       setting = { k = 1, ["--node-count"] = 10, ["--loss"] = 5, ["share of k=2"] = 20 } })
   assert.equal("a.lua k=1", row.choice)
   assert.same({ ["--node-count"] = 10, ["--loss"] = 5, ["--mix"] = "20%:k=2" }, row.condition)
+end)
+
+it("a row of an earlier release gets its header from its options", function()
+  local function header_of(...)
+    return row_of("a.lua", 1, 1, { format = 2, options = { ... } }).header
+  end
+  assert.same({ facts = { "--rate 5" }, faults = "--nemesis kill" },
+    header_of("--nemesis kill", "--rate 5"))
+  assert.same({ facts = { "--challenge 3c", "--nemesis partition" } },
+    header_of("--challenge 3c", "--nemesis partition"))
 end)
 
 describe("the winner", function()

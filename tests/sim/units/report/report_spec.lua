@@ -97,14 +97,18 @@ describe("the data of the page", function()
     assert.same({ "key false, to 2", "30 values" }, { op.given, op.answered })
   end)
 
-  it("has Raft's measures apart, also those of 0.10.0, which name no node", function()
+  it("has Raft's gauges apart, unless their samples name no node", function()
     local run, dots = run_of("broadcast", lossy()), { { 0, 1 }, { 1000000, 3 } }
-    run.results.measures = { ["raft term"] = { min = 1, max = 3 }, size = { min = 1, max = 3 } }
-    run.measure_pictures = { ["raft term"] = { dots = dots }, size = { dots = dots } }
+    local steps = { n0 = { { 0, 1000000, 3 } } }
+    run.results.measures = { ["raft term"] = { min = 1, max = 3, last = { n0 = 3 } },
+      ["raft role"] = { min = 1, max = 3 } }
+    run.measure_pictures = { ["raft term"] = { dots = dots, steps = steps },
+      ["raft role"] = { dots = dots } }
     local built = data.build(run)
-    assert.same({ { name = "raft term", last = "at most 3", min = 1, max = 3, dots = dots } },
+    assert.same({ { name = "raft term", last = "3", min = 1, max = 3, steps = steps } },
       built.gauges)
-    assert.same({ 1, "size" }, { #built.measures, built.measures[1].name })
+    assert.same({ { name = "raft role", measure = { min = 1, max = 3 },
+      picture = { dots = dots } } }, built.measures)
   end)
 
   it("has the limits and published figures of the challenge that was run, if any", function()

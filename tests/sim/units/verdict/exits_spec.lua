@@ -1,9 +1,10 @@
 -- The table that judges exits, and the timeline that it reads. Nothing runs here.
 
 local detect = require "sim.verdict.detect.exits"
+local exit_warnings = require "sim.run.exit_warnings"
 local exits = require "sim.verdict.exits"
 local lists = require "sim.base.lists"
-local stored_runs = require "sim.compat.stored_runs"
+local migration = require "sim.store.run_migration"
 local timeline = require "sim.record.timeline"
 
 local START_US, EXIT_US = 1000, 1500
@@ -108,9 +109,13 @@ describe("an exit", function()
   it("keeps the cause that 0.7.0 has stored", function()
     for _, cause in ipairs({ "start", "disk", "fault", "none", "memory" }) do
       local run = run_of({ fault = cause ~= "none" and STRUCK or nil })
-      run.warnings = { { kind = "restarts", node = "n0", time = 5000, cause = cause } }
-      run.events = stored_runs.events(run)
-      assert.equal(cause, exits.judge(run)[1].cause)
+      run.warnings = { { kind = "restarts", node = "n0", time = 5000, cause = cause,
+        text = "a program exited with status 1, and was started again: no space" } }
+      run.events, run.problems, run.arguments = nil, {}, {}
+      migration.complete(run, ".")
+      local found = exits.judge(run)[1]
+      assert.equal(cause, found.cause)
+      assert.matches("^n0 exited with status 1[%l ]*: no space$", exit_warnings.summary(run, found))
     end
   end)
 end)
