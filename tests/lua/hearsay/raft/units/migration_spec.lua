@@ -127,6 +127,12 @@ describe("a Raft snapshot of version 2", function()
     end
   end)
 
+  it("keeps a map's value whole, even if it is longer than several parts", function()
+    local state = ('{"k":"%s"}'):format(("x"):rep(200000))
+    local _, calls = read('{"origins":{},"state":' .. state .. "}", 4096, true)
+    assert.same({ true, state }, calls)
+  end)
+
   it("is split into small parts only for a map", function()
     local state = {}
     for i = 1, 6000 do
