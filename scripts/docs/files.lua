@@ -37,7 +37,7 @@ files.public = {
 
 -- These folders of lua/hearsay have only internal modules.
 local PRIVATE_FOLDERS = {
-  "compat", "crdt/map", "flow", "gossip/hub", "gossip/link", "internal", "outbox", "topology",
+  "crdt/map", "flow", "gossip/hub", "gossip/link", "internal", "outbox", "topology",
 }
 
 function files.is_in_private_folder(path)

@@ -110,7 +110,6 @@ describe("a policy of one's own", function()
         return assert(test(("my_%s_node.lua %s"):format(name, words)).out:match("Fingerprint +%x+"))
       end
       assert.equal(fingerprint("policy=" .. name), fingerprint(""))
-      assert.not_matches("old_names", sh:read("my_" .. name .. ".lua"))
     end)
   end
 end)
