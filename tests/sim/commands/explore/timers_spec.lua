@@ -110,7 +110,7 @@ describe("a search", function()
       return workload]])
     for _, workload in ipairs({ "g-set", plain }) do
       local found = explore(script, "--seeds 21 -w " .. workload)
-      assert.same({ 0, "late" }, { found["invalid-count"], found.doubts[1].kind })
+      assert.same({ 0, "late recovery" }, { found["invalid-count"], found.doubts[1].kind })
       assert.matches("about [89]%d%d s after the load, which had an outage of 64 s$",
         found.doubts[1].text)
     end
