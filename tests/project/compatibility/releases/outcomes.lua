@@ -1,9 +1,11 @@
--- How the example commands ended in their own release. A release never changes, so they run once,
--- with `make test-compatibility UPDATE=1`, which writes outcomes/COMMIT.tsv. Its columns are the
--- exit status, whether a script raised an error, the place of the example, and the command.
+-- How the example commands ended in the last release. A release never changes, so they run once,
+-- with `make test-compatibility UPDATE=1`, which writes outcomes.tsv. Its first line is the commit.
+-- The columns of the others are the exit status, whether a script raised an error, the place of the
+-- example, and the command.
 
 local shell = dofile("tests/helpers/shell.lua")
 
+local PATH = "tests/project/compatibility/releases/outcomes.tsv"
 local IS_UPDATING = (os.getenv("UPDATE") or "") ~= ""
 
 local Outcomes = {}
@@ -12,13 +14,15 @@ Outcomes.__index = Outcomes
 local outcomes = {}
 
 function outcomes.open(release)
-  local self = setmetatable({ release = release, recorded = {}, lines = {},
-    path = ("tests/project/compatibility/releases/outcomes/%s.tsv"):format(release.commit) },
-    Outcomes)
-  local file <close> = not IS_UPDATING and io.open(self.path)
-  for _, line in ipairs(shell.lines(file and file:read("a") or "")) do
+  local self = setmetatable({ release = release, recorded = {}, lines = {} }, Outcomes)
+  if IS_UPDATING then
+    return self
+  end
+  local lines = shell.lines(shell.read(PATH))
+  assert(table.remove(lines, 1) == release.commit, PATH .. " is of another release; use UPDATE=1")
+  for _, line in ipairs(lines) do
     local status, errors, key = line:match("^(%d+)\t(%a+)\t(.+)")
-    assert(key, self.path .. " has a malformed line: " .. line)
+    assert(key, PATH .. " has a malformed line: " .. line)
     self.recorded[key] = { status = tonumber(status), has_errors = errors == "yes" }
   end
   return self
@@ -51,7 +55,7 @@ end
 
 function Outcomes:close()
   if IS_UPDATING then
-    shell.write(self.path, table.concat(self.lines))
+    shell.write(PATH, self.release.commit .. "\n" .. table.concat(self.lines))
   end
 end
 
