@@ -305,7 +305,7 @@ test-multi-host: ## run the challenges on five hosts with real servers, in names
 	@$(MAKE) -s all
 	@. scripts/env && scripts/isolated tests/live/hosts run ./node --lua tests/live/main.lua "$(ONLY)"
 
-test-compatibility: ## check that programs and data of earlier releases still work (ONLY=text; QUICK=1; UPDATE=1: record theirs)
+test-compatibility: ## check the last release's programs, and stored data of every format (ONLY=text; UPDATE=1: record)
 	@scripts/deps build
 	@$(MAKE) -s all
 	@. scripts/env && scripts/isolated ./node --lua tests/project/compatibility/releases/main.lua "$(ONLY)"

@@ -19,7 +19,7 @@ jobs:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl gcc git libc6-dev make
       - uses: actions/checkout@v7
         with:
-          fetch-depth: 0 # make test-compatibility builds the releases from the history
+          fetch-depth: 0 # make test-compatibility builds the last release from the history
       - run: git config --global --add safe.directory '*'
       - uses: mamba-org/setup-micromamba@v3 # for zig, Consul and lua-language-server
         with:
