@@ -2,9 +2,6 @@
 // A rare field may be absent from one run by chance, so the library's source must agree.
 import { execFileSync } from "node:child_process";
 
-// Removed on purpose: Raft's checksums of each entry. A node of 0.10.0 compares none without them.
-const RETIRED = ["checksum", "is_same", "checked"];
-
 const used = new Map(); // by tree
 
 function usedBy(tree) {
@@ -30,7 +27,7 @@ export class Fields {
   // The fields that the old release sends and uses, and the new one neither sends nor uses.
   dropped(oldTree, newTree) {
     return [...this.sentBy(oldTree)]
-      .filter((name) => usedBy(oldTree).has(name) && !RETIRED.includes(name))
+      .filter((name) => usedBy(oldTree).has(name))
       .filter((name) => !this.sentBy(newTree).has(name) && !usedBy(newTree).has(name));
   }
 }
