@@ -146,11 +146,11 @@ describe("after an init as Maelstrom sends it", function()
 end)
 
 describe("a part of the library that starts after init", function()
-  it("warns that it will never run", function()
-    local nodes = testing.start([[local node = require "hearsay"
-      node.on_init(function() require("hearsay.gossip").start({ policy = "push" }) end)]],
-      { strict = false })
-    assert.matches(":2: node.on_init: expected a call in the script's main part", nodes:log("n0"))
+  it("is refused, since it would never run", function()
+    assert.error_matches(function()
+      testing.start([[local node = require "hearsay"
+        node.on_init(function() require("hearsay.gossip").start({ policy = "push" }) end)]])
+    end, ":2: gossip.start: expected a call in the script's main part")
   end)
 end)
 
