@@ -1,4 +1,4 @@
--- Has a global `debug` of its own, and returns the error of a call without its colon.
+-- Has a global `debug` of its own, and makes a call without its colon, which raises an error.
 --: nodes 1
 --: n0 put {"value":1}
 --: n0 slip

@@ -1,4 +1,4 @@
--- A policy that makes its field `neighbors` on first use.
+-- A policy that makes its field `nearby` on first use.
 --: nodes 3
 --: n0 broadcast {"message":1}
 --: run 2
@@ -11,12 +11,12 @@ local seen = require "hearsay.seen"
 local spread = gossip.start { topology = "line", policy = { start = function()
   local self = { values = seen.new() }
   function self.add(_, value)
-    self.neighbors = (self.neighbors or 0) + #self.neighbours
+    self.nearby = (self.nearby or 0) + #self.neighbours
     return self.values:add(value)
   end
   require("parts.pump")(self.values, function() return self.neighbours or {} end)
   return self
 end } }
 require("parts.serve")(spread, function()
-  return { spread.neighbors, spread.neighbours, getmetatable(spread) == nil, keys(spread) }
+  return { spread.nearby, spread.neighbours, getmetatable(spread) == nil, keys(spread) }
 end)

@@ -1,4 +1,4 @@
--- Serves a class from a partial view, and keeps a field `neighbors` in that view.
+-- Serves a class from a partial view, and keeps a field `nearby` in that view.
 --: nodes 3
 --: run 5
 --: n0 broadcast {"message":1}
@@ -18,9 +18,9 @@ end
 function Policy:add(value) return self.values:add(value) end
 
 local view = membership.start()
-view.neighbors = {}
-view:on_change(function(id, is_up) view.neighbors[id] = is_up end)
+view.nearby = {}
+view:on_change(function(id, is_up) view.nearby[id] = is_up end)
 local spread = view:serve(gossip.start { policy = { start = function() return Policy() end } })
 require("parts.serve")(spread, function()
-  return { view.neighbors, #view.neighbours, getmetatable(spread) == Policy }
+  return { view.nearby, #view.neighbours, getmetatable(spread) == Policy }
 end)

@@ -1,4 +1,4 @@
--- Keeps notes in a built-in spread and in a graph, one of them called `neighbors`.
+-- Keeps notes in a built-in spread and in a graph, one of them called `nearby`.
 --: nodes 3
 --: n0 broadcast {"message":1}
 --: run 4
@@ -11,10 +11,10 @@ local spread = gossip.start { policy = "batch", topology = "line" }
 local graph = gossip.graph("ring")
 node.on_init(function()
   node.after(0.01, function()
-    spread.neighbors = { count = #spread.neighbours }
-    graph.neighbors = #graph.neighbours
+    spread.nearby = { count = #spread.neighbours }
+    graph.nearby = #graph.neighbours
   end)
 end)
 require("parts.serve")(spread, function()
-  return { spread.neighbors, spread.neighbours, graph.neighbors, graph.neighbours }
+  return { spread.nearby, spread.neighbours, graph.nearby, graph.neighbours }
 end)
