@@ -18,7 +18,8 @@ return function(release)
       count = count + (block.language == "lua" and 1 or 0)
     end
   end
-  release:output("new", ("tar -cf - -C %s %s | tar -xf -"):format(shell.quote(release.tree), NEEDED))
+  release:output("new",
+    ("tar -cf - -C %s %s | tar -xf -"):format(shell.quote(release.tree), NEEDED))
   local ran = release:run("new", "./sim test " .. SPEC)
   local passed = tonumber(ran.out:match("(%d+) successes")) or 0
   release:expect(ran.status == 0 and passed >= count, "%d tests passed\n%s", passed,
