@@ -40,7 +40,7 @@ local function save(key, skips_sync)
 end
 
 node.on_init(function()
-  disk = assert(log.open("acceptor"))
+  disk = assert(log.open("acceptor", { gate = false })) -- `save` orders the syncs
   for i, id in ipairs(node.ids) do
     if id == node.id then
       place = i

@@ -114,7 +114,7 @@ node.on_init(function()
   for i, id in ipairs(node.ids) do
     place[id], clocks[i] = i, 0
   end
-  me, replica.logs = place[node.id], assert(log.open("kafka.log"))
+  me, replica.logs = place[node.id], assert(log.open("kafka.log", { gate = false }))
   recovery:start()
   node.every(1, function()
     if unsynced[1] and replica.logs:sync() then -- a full disk has room again

@@ -14,6 +14,7 @@ int bind_bundle(lua_State *L);       /* hearsay.bundle: the program's own files 
 int bind_command_line(lua_State *L); /* hearsay.command_line: the options of ./node */
 int bind_core(lua_State *L);         /* hearsay.core: the C half of lua/hearsay/init.lua */
 int bind_digest(lua_State *L);       /* hearsay.digest: hashes of strings, for the library */
+int bind_gate(lua_State *L);         /* hearsay.gate: the output gate, for the library */
 int bind_ids(lua_State *L);          /* hearsay.ids */
 int bind_json(lua_State *L);         /* hearsay.json */
 int bind_log(lua_State *L);          /* hearsay.log */
@@ -59,5 +60,11 @@ void *bind_check_self(lua_State *L, const char *type);
 
 /* abandon_log(log) of hearsay.core: closes a log, after wal_abandon. */
 int bind_abandon_log(lua_State *L);
+
+/* The file behind logs from log.open. */
+struct durable *bind_check_disk(lua_State *L, int argument);
+
+/* added_version(set): the set's version after its last `add` of a new value. `merge` does not count. */
+int bind_added_version(lua_State *L);
 
 #endif

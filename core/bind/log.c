@@ -15,6 +15,7 @@
 
 #include "bind/bind.h"
 #include "node/durable.h"
+#include "node/gate.h"
 #include "script/lazy.h"
 #include "wire/number.h"
 
@@ -51,6 +52,32 @@ static struct logs *check(lua_State *L)
   struct logs *l = bind_check_self(L, LOG_TYPE);
   (void)check_open(L);
   return l;
+}
+
+struct durable *bind_check_disk(lua_State *L, int argument)
+{
+  const struct logs *l = luaL_checkudata(L, argument, LOG_TYPE);
+  luaL_argcheck(L, l->log != NULL && l->disk != NULL, argument, "expected an open log on disk");
+  return l->disk;
+}
+
+/* Returns the key at index 2, and tells the output gate that the task looks at that key. */
+static struct slice check_key(lua_State *L)
+{
+  const struct logs *l = check(L);
+  const struct slice key = bind_check_slice(L, 2);
+  if (l->disk != NULL && l->disk->node->gate.is_used)
+    gate_note_read(l->disk, log_key(l->log, key).last_change);
+  return key;
+}
+
+/* As check, for a method whose result depends on all keys. */
+static struct log *check_all_keys(lua_State *L)
+{
+  const struct logs *l = check(L);
+  if (l->disk != NULL)
+    gate_note_read(l->disk, l->disk->wal.last);
+  return l->log;
 }
 
 static int64_t check_offset(lua_State *L, int argument)
@@ -158,8 +185,7 @@ static int append(lua_State *L)
 static int insert(lua_State *L)
 {
   char digits[NUMBER_INT_MAX];
-  (void)check(L);
-  struct slice key = bind_check_slice(L, 2);
+  struct slice key = check_key(L);
   int64_t offset = check_offset(L, 3);
   struct slice value = check_value(L, 4, digits);
   int64_t result = changed(L, log_insert(check_open(L), key, offset, value));
@@ -178,8 +204,8 @@ static int insert(lua_State *L)
  * @treturn integer the committed offset now */
 static int commit(lua_State *L)
 {
-  struct logs *l = check(L);
-  struct slice key = bind_check_slice(L, 2);
+  struct slice key = check_key(L);
+  struct logs *l = lua_touserdata(L, 1);
   int64_t offset = check_offset(L, 3);
   charge(L, l);
   lua_pushinteger(L, changed(L, log_commit(check_open(L), key, offset)));
@@ -194,8 +220,8 @@ static int commit(lua_State *L)
  * @treturn integer the start offset now */
 static int retain(lua_State *L)
 {
-  struct logs *l = check(L);
-  struct slice key = bind_check_slice(L, 2);
+  struct slice key = check_key(L);
+  struct logs *l = lua_touserdata(L, 1);
   int64_t offset = check_offset(L, 3);
   if (!log_has_below(check_open(L), key, offset))
     charge(L, l); /* a call that drops entries must work at the limit too */
@@ -218,8 +244,7 @@ static struct entries_range find_entries(lua_State *L)
   static const char *const from_text = "expected the offset to read from, an integer from 0";
   static const char *const max_text = "expected how many entries at most, an integer from 0";
   static const char *const bytes_text = "expected how many bytes at most, an integer from 0";
-  (void)check(L);
-  struct slice key = bind_check_slice(L, 2);
+  struct slice key = check_key(L);
   int64_t from = check_limit(L, 3, 0, from_text);
   luaL_argcheck(L, from >= 0, 3, from_text);
   int64_t max = check_limit(L, 4, INT64_MAX, max_text);
@@ -282,8 +307,8 @@ static int push_offset(lua_State *L, int64_t offset)
  * @treturn ?integer nil if the key never had entries or a start offset */
 static int last(lua_State *L)
 {
-  const struct log *l = check(L)->log;
-  return push_offset(L, log_key(l, bind_check_slice(L, 2)).last);
+  const struct slice key = check_key(L);
+  return push_offset(L, log_key(check_open(L), key).last);
 }
 
 /*** The committed offset of a key.
@@ -291,8 +316,8 @@ static int last(lua_State *L)
  * @treturn ?integer nil if there is none */
 static int committed(lua_State *L)
 {
-  const struct log *l = check(L)->log;
-  return push_offset(L, log_key(l, bind_check_slice(L, 2)).committed);
+  const struct slice key = check_key(L);
+  return push_offset(L, log_key(check_open(L), key).committed);
 }
 
 /*** The start offset of a key.
@@ -300,8 +325,8 @@ static int committed(lua_State *L)
  * @treturn integer 0 unless retain has set it */
 static int start(lua_State *L)
 {
-  const struct log *l = check(L)->log;
-  return push_offset(L, log_key(l, bind_check_slice(L, 2)).start);
+  const struct slice key = check_key(L);
+  return push_offset(L, log_key(check_open(L), key).start);
 }
 
 /*** The number of entries of a key.
@@ -309,8 +334,8 @@ static int start(lua_State *L)
  * @treturn integer */
 static int count(lua_State *L)
 {
-  const struct log *l = check(L)->log;
-  lua_pushinteger(L, (lua_Integer)log_key(l, bind_check_slice(L, 2)).count);
+  const struct slice key = check_key(L);
+  lua_pushinteger(L, (lua_Integer)log_key(check_open(L), key).count);
   return 1;
 }
 
@@ -318,7 +343,7 @@ static int count(lua_State *L)
  * @treturn table array of strings */
 static int keys(lua_State *L)
 {
-  const struct log *l = check(L)->log;
+  const struct log *l = check_all_keys(L);
   size_t key_count;
   struct slice *names;
   do { /* again if a finalizer has added a key meanwhile */
@@ -339,7 +364,7 @@ static int keys(lua_State *L)
 
 static int length(lua_State *L)
 {
-  lua_pushinteger(L, (lua_Integer)log_total(check(L)->log));
+  lua_pushinteger(L, (lua_Integer)log_total(check_all_keys(L)));
   return 1;
 }
 
@@ -367,6 +392,7 @@ static int wait_for_sync(lua_State *L, int status, lua_KContext records)
   struct logs *l = lua_touserdata(L, 1);
   struct error e;
   (void)status;
+  gate_note_read(l->disk, 0);
   if (l->disk->wal.durable < (uint64_t)records && durable_sync(l->disk, &e) != 0)
     return bind_push_result(L, -1, &e);
   if (l->disk->wal.durable >= (uint64_t)records)
@@ -375,8 +401,9 @@ static int wait_for_sync(lua_State *L, int status, lua_KContext records)
   return wait_for_disk(L, l, "log:sync", records, wait_for_sync);
 }
 
-/*** Waits until all changes so far are on disk, so that a kill cannot undo them. Handlers that wait
- * at the same time share one sync. It returns at once for logs in memory, and if nothing has
+/*** Waits until all changes so far are on disk, so that a kill cannot undo them. A script needs
+ * this only for a log with `gate = false`, or to handle a failure of the disk itself. Handlers that
+ * wait at the same time share one sync. It returns at once for logs in memory, and if nothing has
  * changed.
  * @treturn[1] boolean true
  * @treturn[2] nil
@@ -391,6 +418,7 @@ static int sync_log(lua_State *L)
   if (l->disk == NULL)
     return bind_push_result(L, 1, NULL);
   (void)task_that_may_wait(L, "log:sync");
+  gate_note_script_sync(l->disk);
   if (l->disk->wal.durable == l->disk->wal.last && wal_verify(&l->disk->wal, &e) < 0)
     return bind_push_result(L, -1, &e);
   return wait_for_sync(L, LUA_OK, (lua_KContext)l->disk->wal.last);
@@ -538,15 +566,40 @@ static struct slice check_name(lua_State *L)
   return name;
 }
 
-/*** Opens the logs in a file of this node, or makes the file. Changes are written at once, and are
- * safe after a sync. A simulated node has a simulated disk. ./node stores the file as
- * DIR/<node id>/<name>, with the folder from --data.
+/* Returns the option `gate` of log.open. */
+static int check_gate_option(lua_State *L)
+{
+  int is_gated = 1;
+  if (lua_isnoneornil(L, 2))
+    return is_gated;
+  if (!lua_istable(L, 2))
+    bind_refuse(L, "log.open", 2, "options such as { gate = false }");
+  for (lua_pushnil(L); lua_next(L, 2) != 0; lua_pop(L, 1)) { // key value
+    if (lua_type(L, -2) != LUA_TSTRING || strcmp(lua_tostring(L, -2), "gate") != 0)
+      bind_refuse(L, "log.open", lua_absindex(L, -2), "only the option gate");
+    if (!lua_isboolean(L, -1))
+      bind_refuse(L, "log.open", lua_absindex(L, -1), "true or false for gate");
+    is_gated = lua_toboolean(L, -1);
+  }
+  return is_gated;
+}
+
+/*** Opens the logs in a file of this node, or makes the file. A simulated node has a simulated disk.
+ * ./node stores the file as DIR/<node id>/<name>, with the folder from --data.
+ *
+ * Changes are written at once. The node's *output gate* then holds back all its messages, including
+ * replies, until the changes before them are synced. So a kill never undoes a change that anybody
+ * has heard of. If the sync fails, as on a full disk, those replies become error 13 and other
+ * messages are dropped. Handlers that only read keys without unsynced changes still answer.
  *
  * A log in an older format is converted. If a crash has torn the last write, its bytes move to
  * `<name>+cut1`, `<name>+cut2` and so on, and the node's log says so. You may delete those files.
  * If the disk has no room for either, the log opens for reading, and syncs fail until there is room.
  * An empty file opens as a new log, with a warning.
  * @tparam string name up to 200 letters, digits, '_', '.' and '-'
+ * @tparam[opt] table options
+ * @tparam[opt=true] boolean options.gate false lets messages leave at once. The script must then call
+ *   `sync` before it acknowledges or shows a change
  * @treturn[1] log
  * @treturn[2] nil
  * @treturn[2] string the reason: there is no folder, it cannot be written, it is in use, it is
@@ -558,8 +611,7 @@ static int open_logs(lua_State *L)
 {
   struct error e;
   struct slice name = check_name(L);
-  if (!lua_isnoneornil(L, 2))
-    bind_refuse(L, "log.open", 2, "only the name of the file");
+  const int is_gated = check_gate_option(L);
   struct node *n = node_of(L);
   if (n == NULL)
     return luaL_error(L, "log.open: there is no node here, and so no folder for its files");
@@ -578,17 +630,37 @@ static int open_logs(lua_State *L)
     lua_pushlstring(L, e.text, damage_length);
     return count + 1;
   }
+  l->disk->is_gated = is_gated;
   charge(L, l);
   return 1;
 }
 
-/*** Closes the file without a sync. The logs cannot be used afterwards. A variable with the
- * attribute `<close>` does this too. */
-static int close_logs(lua_State *L)
+/* Closes the logs, if they are open. Returns as gate_close_log. */
+static int close_if_open(lua_State *L, struct error *e)
 {
   struct logs *l = bind_check_self(L, LOG_TYPE);
-  if (l->log != NULL)
-    release(L, l);
+  if (l->log == NULL)
+    return 0;
+  const int result = l->disk != NULL ? gate_close_log(l->disk, e) : 0;
+  release(L, l);
+  return result;
+}
+
+/*** Closes the file. The logs cannot be used afterwards. A variable with the attribute `<close>`
+ * does this too. It first syncs the changes that the output gate would wait for, and that blocks the
+ * node. With `gate = false` it does not sync.
+ * @raise if that sync fails, unless the script has called `sync` for those changes */
+static int close_logs(lua_State *L)
+{
+  struct error e;
+  return close_if_open(L, &e) == 0 ? 0 : luaL_error(L, "log:close: %s", e.text);
+}
+
+static int collect(lua_State *L)
+{
+  struct error e;
+  if (close_if_open(L, &e) != 0)
+    node_logf(node_of(L), "hearsay: warning an unused log has lost changes: %s", e.text);
   return 0;
 }
 
@@ -610,7 +682,7 @@ int bind_log(lua_State *L)
     {NULL, NULL}};
   static const luaL_Reg meta[] = {{"__len", length},
                                   {"__tostring", to_string},
-                                  {"__gc", close_logs},
+                                  {"__gc", collect},
                                   {"__close", close_logs},
                                   {NULL, NULL}};
   static const luaL_Reg functions[] = {{"new", new_logs}, {"open", open_logs}, {NULL, NULL}};

@@ -25,6 +25,7 @@ struct set {
   struct value_splice splice; /* must be first: a set can be part of a message */
   struct seen *seen;          /* NULL: it was collected */
   size_t charged;
+  size_t added_version; /* see bind_added_version */
   struct collection collection;
 };
 
@@ -85,7 +86,16 @@ static int add(lua_State *L)
 {
   struct set *s = check(L);
   charge(L, s);
-  lua_pushboolean(L, add_value(L, s, 2));
+  const int is_new = add_value(L, s, 2);
+  if (is_new)
+    s->added_version = seen_count(s->seen);
+  lua_pushboolean(L, is_new);
+  return 1;
+}
+
+int bind_added_version(lua_State *L)
+{
+  lua_pushinteger(L, (lua_Integer)check(L)->added_version);
   return 1;
 }
 

@@ -1,5 +1,6 @@
 #include "node/durable.h"
 
+#include "node/gate.h"
 #include "store/rewrite.h"
 
 #include <inttypes.h>
@@ -37,6 +38,7 @@ static int explain(const struct durable *d, const char *why, int is_of_compactio
 static void wake_tasks(struct durable *d)
 {
   heap_remove(&d->node->disk_waits, &d->disk_wait);
+  gate_after_sync(d);
   task_wake_all(&d->waiting);
 }
 
@@ -113,7 +115,16 @@ int durable_sync(struct durable *d, struct error *e)
     return explain(d, why.text, 0, e);
   if (d->lacks_room) /* before the waiting changes take the room that somebody has made */
     compact_if_due(d, 0);
+  gate_before_sync(d);
   return wal_sync(&d->wal, &why) == 0 ? 0 : explain(d, why.text, 0, e);
+}
+
+int durable_sync_now(struct durable *d, struct error *e)
+{
+  struct error why;
+  if (remove_obstacle(d, &why) != 0 || wal_sync_now(&d->wal, &why) != 0)
+    return explain(d, why.text, 0, e);
+  return 0;
 }
 
 /* Starts a compaction when one is due, and reports a write that has failed. */
@@ -122,6 +133,8 @@ static void after_change(void *ctx)
   struct durable *d = ctx;
   const struct wal *w = &d->wal;
   struct error e;
+  if (d->is_gated)
+    gate_note_change(d);
   compact_if_due(d, 0);
   if (w->refusal.text[0] != '\0' && !d->was_refused) {
     (void)explain(d, w->refusal.text, 0, &e);

@@ -4,19 +4,32 @@
 #include "node/loop.h"
 
 #include "node/admission.h"
+#include "node/gate.h"
 #include "node/task.h"
 
 enum { TURN_BYTES = 256 << 10, OUTPUT_HIGH = 64 << 20, DRAIN_US = 10 * 1000000, MAX_READS = 16 };
+
+/* The bytes of output that are not written yet, including those that wait for a sync. */
+static size_t unwritten(const struct node *n, const struct posix *p)
+{
+  return posix_pending(p) + gate_held_bytes(&n->gate);
+}
+
+/* Whether a request has not been answered yet. */
+static int owes_replies(const struct node *n)
+{
+  return n->unfinished > 0 || gate_held_bytes(&n->gate) > 0;
+}
 
 /* Hands complete lines to the node, until it takes no more or has written TURN_BYTES, so that long
  * replies do not pile up. At the end of the input, the last line needs no newline. Returns whether
  * lines may be left. */
 static int feed_lines(struct admission *a, const struct posix *p, struct lines *lines, int is_end)
 {
-  const size_t enough = posix_pending(p) + TURN_BYTES;
+  const size_t enough = unwritten(a->node, p) + TURN_BYTES;
   struct slice line;
   enum admission_way way;
-  while (posix_pending(p) < enough && (way = admission_next_way(a)) != ADMISSION_LEAVE) {
+  while (unwritten(a->node, p) < enough && (way = admission_next_way(a)) != ADMISSION_LEAVE) {
     enum lines_result result = lines_next(lines, &line);
     if (result == LINES_MORE && is_end)
       result = lines_last(lines, &line);
@@ -35,8 +48,8 @@ static int feed_lines(struct admission *a, const struct posix *p, struct lines *
 /* The same, after the queued requests that may start. They have their own TURN_BYTES. */
 static int feed(struct admission *a, const struct posix *p, struct lines *lines, int is_end)
 {
-  const size_t enough = posix_pending(p) + TURN_BYTES;
-  while (posix_pending(p) < enough && admission_start_next(a)) {
+  const size_t enough = unwritten(a->node, p) + TURN_BYTES;
+  while (unwritten(a->node, p) < enough && admission_start_next(a)) {
   }
   if (!feed_lines(a, p, lines, is_end))
     return 0;
@@ -58,9 +71,9 @@ int loop_run(struct node *n, struct posix *p, struct error *e)
   lines_init(&lines, (size_t)n->limits.line_bytes);
   admission_init(&a, n);
   while (in != POSIX_FAILED && (out == POSIX_OK || out == POSIX_AGAIN) &&
-         (!n->input_is_closed || (n->unfinished > 0 && p->now_us < give_up_us))) {
+         (!n->input_is_closed || (owes_replies(n) && p->now_us < give_up_us))) {
     const int64_t first_id = n->next_msg_id;
-    const int has_room = posix_pending(p) < OUTPUT_HIGH;
+    const int has_room = unwritten(n, p) < OUTPUT_HIGH;
     int want = out == POSIX_AGAIN ? POSIX_WRITABLE : 0;
     if (has_room && !has_lines && in != POSIX_END)
       want |= POSIX_READABLE;
@@ -96,6 +109,11 @@ int loop_run(struct node *n, struct posix *p, struct error *e)
   if (n->unfinished > 0 && p->now_us >= give_up_us)
     node_logf(n, "hearsay: warning the input has ended; gave up on %zu unanswered %s after %d s",
               n->unfinished, n->unfinished == 1 ? "request" : "requests", DRAIN_US / 1000000);
+  if (gate_held_bytes(&n->gate) > 0 && p->now_us >= give_up_us)
+    node_logf(n,
+              "hearsay: warning the input has ended; gave up on a sync after %d s, and on the "
+              "messages that wait for it",
+              DRAIN_US / 1000000);
   for (; out == POSIX_AGAIN; out = posix_flush(p, e)) /* however slow the reader is */
     (void)posix_wait(p, POSIX_WRITABLE, NODE_NEVER);
   admission_free(&a);

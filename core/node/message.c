@@ -1,6 +1,7 @@
 /* A line is put together in the node's own buffer and handed to the platform whole. */
 #include "node/message.h"
 
+#include "node/gate.h"
 #include "script/watchdog.h"
 #include "wire/envelope.h"
 #include "wire/json_write.h"
@@ -19,12 +20,34 @@ int message_set_id(struct node *n, struct slice id)
   return bytes_append_slice(&n->id, id);
 }
 
-static int send_line(struct node *n, struct slice dest)
+int message_transmit(struct node *n, struct slice dest, struct slice line)
 {
   if (n->trace != NULL)
-    n->trace(n->trace_ctx, 1, bytes_slice(&n->out));
+    n->trace(n->trace_ctx, 1, line);
   n->sent_count++;
-  int result = n->platform.vtable->send(n->platform.ctx, dest, bytes_slice(&n->out));
+  return n->platform.vtable->send(n->platform.ctx, dest, line);
+}
+
+/* Only the messages of tasks wait at the gate. The host's own refusals depend on no data. */
+static int must_wait(const struct node *n)
+{
+  return gate_is_closed(&n->gate) && n->current != NULL;
+}
+
+static int is_error(lua_State *L, int body)
+{
+  const int found =
+    value_field(L, body, "type") == LUA_TSTRING && strcmp(lua_tostring(L, -1), "error") == 0;
+  lua_pop(L, 1);
+  return found;
+}
+
+/* Sends the line in the node's buffer, or holds it at the gate. */
+static int send_line(struct node *n, struct slice dest, int is_error_reply)
+{
+  const struct slice line = bytes_slice(&n->out);
+  const int result =
+    must_wait(n) ? gate_hold(n, dest, line, is_error_reply) : message_transmit(n, dest, line);
   n->out.length = 0;
   bytes_trim(&n->out, KEPT_BYTES);
   return result;
@@ -36,7 +59,7 @@ static int check_pending(struct node *n, struct error *e)
   n->sent_bytes += n->out.length;
   if (n->sent_bytes < CHECK_BYTES)
     return 0;
-  size_t pending_bytes = n->platform.vtable->pending(n->platform.ctx);
+  size_t pending_bytes = n->platform.vtable->pending(n->platform.ctx) + gate_held_bytes(&n->gate);
   if (pending_bytes + n->out.length > n->limits.memory_bytes) {
     watchdog_note_shortage();
     return error_set(e,
@@ -66,6 +89,9 @@ int message_send(struct node *n, lua_State *L, struct slice dest, int body, stru
     return error_set(e, "cannot send before init: the node has no id yet");
   if (!lua_istable(L, body))
     return error_set(e, "a body must be a table, not a %s", luaL_typename(L, body));
+  if (n->gate.is_used && gate_collect(n, L, e) != 0)
+    return -1;
+  const int is_error_reply = must_wait(n) && is_error(L, body);
   out->length = 0;
   int result = bytes_append_slice(out, bytes_slice(&n->head));
   if (result == 0)
@@ -81,7 +107,7 @@ int message_send(struct node *n, lua_State *L, struct slice dest, int body, stru
     return error_set(e, "out of memory");
   if (check_pending(n, e) != 0)
     return -1;
-  return send_line(n, dest) == 0 ? 0 : error_set(e, "out of memory");
+  return send_line(n, dest, is_error_reply) == 0 ? 0 : error_set(e, "out of memory");
 }
 
 void message_send_error(struct node *n, struct slice src, struct slice dest, int64_t in_reply_to,
@@ -92,7 +118,7 @@ void message_send_error(struct node *n, struct slice src, struct slice dest, int
   if (bytes_format(&body, "{\"in_reply_to\":%lld,\"type\":\"error\",\"code\":%lld,\"text\":",
                    (long long)in_reply_to, (long long)code) != 0 ||
       json_write_any_string(&body, text) != 0 || bytes_append_byte(&body, '}') != 0 ||
-      envelope_write(&n->out, src, dest, bytes_slice(&body)) != 0 || send_line(n, dest) != 0)
+      envelope_write(&n->out, src, dest, bytes_slice(&body)) != 0 || send_line(n, dest, 1) != 0)
     node_log(n, SLICE("out of memory: an error reply is lost"));
   bytes_free(&body);
 }

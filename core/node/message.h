@@ -1,4 +1,4 @@
-/* message.h - sends the messages of a node. */
+/* message.h - sends the messages of a node, through its output gate (gate.h). */
 #ifndef HEARSAY_NODE_MESSAGE_H
 #define HEARSAY_NODE_MESSAGE_H
 
@@ -18,6 +18,9 @@ int message_send(struct node *n, lua_State *L, struct slice dest, int body, stru
  * out of memory it logs that the reply is lost. */
 void message_send_error(struct node *n, struct slice src, struct slice dest, int64_t in_reply_to,
                         int64_t code, struct slice text);
+
+/* Hands a line to the platform, past the output gate. Returns 0, or -1 on out of memory. */
+int message_transmit(struct node *n, struct slice dest, struct slice line);
 
 /* Sets the node's id. Returns 0, or -1 on out of memory and for invalid UTF-8. */
 int message_set_id(struct node *n, struct slice id);

@@ -7,12 +7,13 @@
 
 /* The comment on each event says what the argument `subject` points to. */
 enum node_event {
-  NODE_TIMER_FIRES,  /* the timer, whose task runs next */
-  NODE_WAIT_EXPIRES, /* the task, which runs next */
-  NODE_REPLY_COMES,  /* the task that sent the request, which runs next */
-  NODE_TASK_RUNS,    /* the task */
-  NODE_TASK_STOPS,   /* the task, which waits or has ended */
-  NODE_TASK_RAISES   /* the text of the error, from the error handler */
+  NODE_TIMER_FIRES,   /* the timer, whose task runs next */
+  NODE_WAIT_EXPIRES,  /* the task, which runs next */
+  NODE_REPLY_COMES,   /* the task that sent the request, which runs next */
+  NODE_TASK_RUNS,     /* the task */
+  NODE_TASK_STOPS,    /* the task, which waits or has ended */
+  NODE_MESSAGE_WAITS, /* the ticket, a uint64_t, of a message that the output gate holds */
+  NODE_TASK_RAISES    /* the text of the error, from the error handler */
 };
 
 struct node_observer {

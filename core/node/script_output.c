@@ -1,5 +1,6 @@
 #include "node/script_output.h"
 
+#include "node/gate.h"
 #include "script/wrap.h"
 #include "wire/envelope.h"
 
@@ -67,11 +68,27 @@ static int is_message(struct slice line)
   return has_receiver;
 }
 
+/* A message that a script writes itself waits at the output gate like any other. */
+static void send_message(struct slice line)
+{
+  struct node *n = output.node;
+  struct error e;
+  if (!n->gate.is_used || n->current == NULL) {
+    send_now(line);
+  } else if (gate_collect(n, n->L, &e) != 0) {
+    node_logf(n, "a message is dropped: %s", e.text);
+  } else if (!gate_is_closed(&n->gate)) {
+    send_now(line);
+  } else if (gate_hold(n, SLICE(""), line, 0) != 0) {
+    node_log(n, SLICE("out of memory: a message is lost"));
+  }
+}
+
 static void end_line(void)
 {
   const struct slice line = bytes_slice(&output.line);
   if (is_message(line))
-    send_now(line);
+    send_message(line);
   else if (!output.is_loading)
     pass_text(&output.line);
   else if (bytes_append_slice(&output.held, line) != 0 || output.held.length > MAX_HELD_BYTES)

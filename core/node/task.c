@@ -1,5 +1,6 @@
 #include "node/task.h"
 
+#include "node/gate.h"
 #include "node/message.h"
 #include "node/observer.h"
 #include "node/task_errors.h"
@@ -119,6 +120,7 @@ struct task *task_new(struct node *n, enum task_kind kind, lua_CFunction functio
   t->request_left_us = kind == TASK_MESSAGE ? LONG_JOB_US : 0;
   t->figure = NULL;
   t->spawned_at = 0;
+  t->gate_stamp = 0;
   t->began_us = n->now_us;
   lua_pushcfunction(t->co, function);
   return t;
@@ -169,6 +171,8 @@ int task_run(struct task *t, int arguments, struct error *e)
   observer_note(n, NODE_TASK_STOPS, t);
   const char *run_away = watchdog_end();
   n->current = NULL;
+  if (n->gate.is_used)
+    gate_end_step(&n->gate);
   if (run_away != NULL) {
     error_set(&n->run_away, "%s", run_away);
     n->limits_reached++;

@@ -31,6 +31,7 @@ struct task {
   struct value_message message; /* the message that it handles */
   struct figure *figure;        /* the statistics of that message's type; may be NULL */
   int64_t began_us;
+  uint64_t gate_stamp; /* of the last unsynced change that it has made or read; see gate.h */
   char spawned_in[LUA_IDSIZE]; /* the script's file in which the task was spawned */
   int spawned_at;              /* the line in that file; 0 unless the script has spawned it */
   struct task *next;           /* the next idle task */

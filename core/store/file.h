@@ -39,7 +39,7 @@ struct file_vtable {
    * with `e` filled, and then it never calls `done`. */
   int (*sync)(struct file *f, struct file_sync *request, struct error *e);
 
-  /* Syncs and waits. This blocks the node, so it is only for opening a log. */
+  /* Syncs and waits. This blocks the node, so it is only for opening and closing a log. */
   int (*flush)(struct file *f, struct error *e);
 
   /* Renames the file, and atomically replaces any file of that name. The new name is durable after

@@ -15,6 +15,7 @@ struct key {
   struct places places;   /* with one */
   int64_t committed;      /* -1: none */
   int64_t start;
+  uint64_t last_change; /* see struct log_key */
   size_t length;
   char name[];
 };
@@ -229,7 +230,7 @@ ALWAYS_INLINE int change(struct log *l, struct key *k, enum log_kind kind, int64
   const struct log_record r = {kind, offset, name_of(k), value};
   const int result = apply(l, k, &r, &place);
   if (result == 1 && l->store != NULL)
-    l->store->write(l->store, &r, place);
+    k->last_change = l->store->write(l->store, &r, place);
   if (result == 1 && l->changed != NULL)
     l->changed(l->ctx);
   return result;
@@ -380,6 +381,7 @@ struct log_key log_key(const struct log *l, struct slice name)
     .committed = k->committed,
     .start = k->start,
     .count = count_of(k),
+    .last_change = k->last_change,
   };
 }
 

@@ -71,8 +71,9 @@ struct log_store {
    * Returns 0, or -1 on out of memory. */
   int (*reserve)(struct log_store *self, size_t bytes);
 
-  /* Stores a change. An entry comes with its place, which gets the position. */
-  void (*write)(struct log_store *self, const struct log_record *r, struct place *place);
+  /* Stores a change. An entry comes with its place, which gets the position. Returns a number for the change, which
+   * grows from 1. */
+  uint64_t (*write)(struct log_store *self, const struct log_record *r, struct place *place);
 
   /* Finds the value of the first of `count` places. The others will be read next. The value is valid
    * until the next call of the store. Returns 0 or -1. */
@@ -107,7 +108,8 @@ struct log_key {
   int64_t last;      /* the highest offset, or start - 1 if it has no entries */
   int64_t committed; /* -1: none */
   int64_t start;
-  size_t count; /* of its entries */
+  size_t count;         /* of its entries */
+  uint64_t last_change; /* the store's number for its last change; 0 if there was none */
 };
 
 struct log_key log_key(const struct log *l, struct slice name);

@@ -13,7 +13,8 @@ static int reserve(struct log_store *self, size_t bytes)
   return bytes_reserve(&w->current.tail, WAL_RECORD_BYTES + bytes);
 }
 
-static void write_change(struct log_store *self, const struct log_record *r, struct place *place)
+static uint64_t write_change(struct log_store *self, const struct log_record *r,
+                             struct place *place)
 {
   struct wal *w = (struct wal *)self;
   if (place != NULL)
@@ -22,6 +23,7 @@ static void write_change(struct log_store *self, const struct log_record *r, str
   w->last++;
   w->refusal.text[0] = '\0';
   (void)wal_file_write(&w->current, &w->refusal);
+  return w->last;
 }
 
 /* The bytes to read at once: those of the first place, and of the next ones while they are near. */
@@ -114,6 +116,16 @@ int wal_sync(struct wal *w, struct error *e)
   w->target = w->last;
   w->target_bytes = f->bytes;
   w->is_syncing = 1;
+  return 0;
+}
+
+int wal_sync_now(struct wal *w, struct error *e)
+{
+  if (w->failure.text[0] != '\0')
+    return error_set(e, "%s", w->failure.text);
+  if (wal_file_write(&w->current, e) != 0 || wal_flush(w, e) != 0)
+    return -1;
+  w->durable = w->last;
   return 0;
 }
 

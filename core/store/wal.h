@@ -79,6 +79,9 @@ int wal_verify(struct wal *w, struct error *e);
  * `changed` until `durable` is high enough. */
 int wal_sync(struct wal *w, struct error *e);
 
+/* Syncs all changes so far, and blocks until that is done. Only wal_close may follow. */
+int wal_sync_now(struct wal *w, struct error *e);
+
 /* --- opening. These block. */
 
 /* Takes a file over, in any case, and builds the log's index as far as wal_read gets. */

@@ -8,13 +8,16 @@
 --       return { type = "add_ok" }
 --     end)
 --
--- A node writes a client's change to disk before it replies. It writes changes from other nodes in
--- the background, because their origin has already stored them, and a restarted node fetches the
--- changes that it lacks. With `hearsay node`, --data sets the folder of the log.
+-- No message leaves the node before its own changes are on disk, so a handler may change the set or
+-- the replica and simply reply (see the output gate of hearsay.log). The node writes what it has
+-- merged from other nodes in the background, because their origin has already stored that, and a
+-- restarted node fetches the changes that it lacks.
+-- With `hearsay node`, --data sets the folder of the log.
 -- @module hearsay.durable
 
 local dispatch = require "hearsay.dispatch"
 local expect = require "hearsay.internal.expect"
+local gate = require "hearsay.gate"
 local json = require "hearsay.json"
 local log = require "hearsay.log"
 local nesting = require "hearsay.nesting"
@@ -34,19 +37,31 @@ local durable = {}
 ---@field values hearsay.seen.seen
 ---@field insert fun(value: any): boolean adds a value in memory
 ---@field saved integer the log contains all values up to this version of `values`
+---@field is_gated boolean whether messages wait for the values that the script adds to `values`
 ---@field logs hearsay.log.log each entry is a list of values
 local Set = {}
 Set.__index = Set
 Set.__hearsay_data = false
 
--- Appends the values that are in the set but not yet in the log. These values came from other
--- nodes, since `add` logs a client's value first.
+-- Whether the script has added a value directly to the set, and the log lacks that value.
+---@param self hearsay.durable.Set
+---@return boolean
+local function has_own_news(self)
+  return self.is_gated and gate.added_version(self.values) > self.saved
+end
+
+-- Appends the values that are in the set but not yet in the log. Most of them came from other
+-- nodes, since `Set:add` logs a client's value first.
 ---@param self hearsay.durable.Set
 local function append_news(self)
+  local must_hold = has_own_news(self)
   while self.saved < self.values:version() do
     local list, count = self.values:since(self.saved, ENTRY_BYTES)
     self.logs:append(KEY, list)
     self.saved = self.saved + count
+  end
+  if must_hold then
+    gate.hold(self.logs)
   end
 end
 
@@ -90,7 +105,7 @@ end
 ---@param file string the name of the log file
 ---@param values hearsay.seen.seen
 ---@param insert? fun(value: any): boolean adds a value to the set, in place of `values:add`. It
----   must not wait
+---   must not wait. All values of clients must then go through `store:add`
 ---@param on_load? fun(before: integer) if given, values loaded from the disk bypass `insert`.
 ---   `on_load` is called after each batch of loaded values, with the set's version before that
 ---   batch
@@ -99,11 +114,18 @@ function durable.set(file, values, insert, on_load)
   expect.main_part("durable.set")
   expect.that("durable.set", values.version, "a set of hearsay.seen; durable.replica stores a CRDT",
     values)
-  local self = setmetatable({ values = values, saved = 0,
+  local self = setmetatable({ values = values, saved = 0, is_gated = insert == nil,
     insert = insert or function(value) return values:add(value) end }, Set)
   node.on_init(function()
-    self.logs = assert(log.open(file))
+    self.logs = assert(log.open(file, { gate = false }))
     load_values(self, on_load)
+    if self.is_gated then
+      gate.before_send(function()
+        if has_own_news(self) then
+          append_news(self)
+        end
+      end)
+    end
     node.every(PERIOD, function()
       if self.saved < values:version() then
         append_news(self)
@@ -132,7 +154,8 @@ end
 
 -- The key of a private table in each Replica, which tracks how much has reached the disk. In that
 -- table, `appends` counts the states appended to the log, `synced` is the latest state known to be
--- on disk, and `synced_appends` is the value of `appends` for that state.
+-- on disk, and `synced_appends` is the value of `appends` for that state. `local_version` is the
+-- replica's count of its own changes when its state was last appended.
 local PROGRESS <const> = "hearsay.progress"
 
 ---@class hearsay.durable.Replica
@@ -143,14 +166,50 @@ local Replica = {}
 Replica.__index = Replica
 Replica.__hearsay_data = false
 
+-- The library's classes that call replicas.note_change.
+local COUNTS_CHANGES = { ["hearsay.g_counter"] = true, ["hearsay.pn_counter"] = true,
+  ["hearsay.or_set"] = true, ["hearsay.lww_register"] = true }
+
+-- Returns the name of an object's class, unless the script has replaced the object's `state`.
+---@param replica table
+---@return string?
+local function class_name(replica)
+  local class = getmetatable(replica)
+  return type(class) == "table" and rawget(class, "state") == replica.state
+    and rawget(class, "__name") or nil
+end
+
+-- Returns a number that grows with each change of a replica, except with a merge. Returns nil for a
+-- class of the script, of which only the state can tell whether it has changed.
+---@param replica table
+---@return integer?
+local function local_version(replica)
+  return replicas.own_changes[replica]
+    or class_name(replica) == "hearsay.g_set" and gate.added_version(replica.elements) or nil
+end
+
+-- Whether the replica may have a change of its own that the log lacks.
+---@param self hearsay.durable.Replica
+---@return boolean
+local function may_have_own_news(self)
+  local version = local_version(self.replica)
+  return version == nil or version ~= self[PROGRESS].local_version
+end
+
 -- Appends the replica's state to the log if it has changed, and drops the earlier states.
 ---@param self hearsay.durable.Replica
 local function append_state(self)
+  local progress, must_hold = self[PROGRESS], may_have_own_news(self)
   local text = json.encode(self.replica:state(), true)
   if text ~= self.text then
+    local is_as_loaded = self.text == nil and text == progress.synced
     self.logs:retain(KEY, assert(self.logs:append(KEY, json.raw(text))))
-    self.text, self[PROGRESS].appends = text, self[PROGRESS].appends + 1
+    self.text, progress.appends = text, progress.appends + 1
+    if must_hold and not is_as_loaded then
+      gate.hold(self.logs)
+    end
   end
+  progress.local_version = local_version(self.replica)
 end
 
 -- Syncs the log, and records which state is then on disk.
@@ -180,11 +239,12 @@ function durable.replica(file, replica)
   if type(class) == "table" and rawget(class, "__name") == "hearsay.map" then
     return require("hearsay.crdt.map.disk").start(file, replica) --[[@as hearsay.durable.Replica]]
   end
-  local progress = { appends = 0, synced_appends = 0 }
+  local progress = { appends = 0, synced_appends = 0, local_version = 0 }
   local self = setmetatable({ replica = replica, [PROGRESS] = progress }, Replica)
+  replicas.own_changes[replica] = COUNTS_CHANGES[class_name(replica)] and 0 or nil
   replicas.synced_text[replica] = function() return progress.synced end
   node.on_init(function()
-    self.logs = assert(log.open(file))
+    self.logs = assert(log.open(file, { gate = false }))
     for _, entry in ipairs(self.logs:entries(KEY)) do
       local is_changed, err = replica:merge(entry[2])
       dispatch.note_earlier_run()
@@ -193,6 +253,11 @@ function durable.replica(file, replica)
       end
     end
     progress.synced = json.encode(replica:state(), true)
+    gate.before_send(function()
+      if may_have_own_news(self) then
+        append_state(self)
+      end
+    end)
     node.every(PERIOD, function()
       append_state(self)
       if progress.appends > progress.synced_appends then
@@ -203,7 +268,8 @@ function durable.replica(file, replica)
   return self
 end
 
---- Waits until the replica's current state is on disk. Raises an error if the disk fails.
+--- Waits until the replica's current state is on disk. Raises an error if the disk fails. A handler
+--- needs this only to handle that failure itself, since its reply waits for the disk in any case.
 function Replica:save()
   replicas.check_open("replica:save", self.logs)
   append_state(self)

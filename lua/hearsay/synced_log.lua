@@ -10,8 +10,8 @@
 --       return { type = "history_ok", events = logs:read("events", 0, 100) }
 --     end)
 --
--- hearsay.log makes a change visible at once, even while the handler that made it still waits for
--- its sync. Here a change becomes visible only after it is synced. Reads continue while the disk is
+-- hearsay.log makes a change visible at once, so its readers' replies wait for the next sync. Here a
+-- change becomes visible only after it is synced. So reads never wait, even while the disk is
 -- slow or full. A change that has failed may still appear later. The file has the same format as
 -- with `log.open`.
 -- @module hearsay.synced_log
@@ -53,7 +53,7 @@ function synced_log.new(options)
   if given.file and node.id then
     error("synced_log.new: call it in the script's main part, since the file opens at init", 2)
   elseif given.file then
-    node.on_init(function() self.logs = assert(log.open(given.file)) end)
+    node.on_init(function() self.logs = assert(log.open(given.file, { gate = false })) end)
   end
   return self
 end

@@ -26,6 +26,7 @@ struct steps {
   struct map serials; /* maps a coroutine's address to its serial number */
   struct map lines;   /* maps a line's hash to the number of the last step that ran it */
   uintptr_t number;
+  uint64_t gate_serial; /* see ticket_in_record; 0 until the gate holds a message */
   int is_loading;
   enum node_event waker; /* the latest event, which is the cause of the next step */
 
@@ -356,6 +357,22 @@ static void note_error(struct steps *s, const char *text)
   step_text_string(&s->text, "value", (struct slice){text, strnlen(text, ERROR_BYTES)});
 }
 
+/* Makes a ticket of the node's output gate unique among all nodes and their restarts. */
+static int64_t ticket_in_record(struct steps *s, uint64_t ticket)
+{
+  if (s->gate_serial == 0)
+    s->gate_serial = ++s->record->serial;
+  return (int64_t)((s->gate_serial << 32) + ticket);
+}
+
+/* The message has no id yet. A later line of the record has the id for its ticket. */
+static void note_held_message(struct steps *s, uint64_t ticket)
+{
+  step_text_event(&s->text, "send", place_of_action(s));
+  step_text_number(&s->text, "ticket", ticket_in_record(s, ticket));
+  spend(s, HOOK_WORK);
+}
+
 static void note(struct node_observer *self, enum node_event event, const void *subject)
 {
   struct steps *s = (struct steps *)self;
@@ -367,18 +384,27 @@ static void note(struct node_observer *self, enum node_event event, const void *
     end_step(s, subject);
   else if (event == NODE_TASK_RAISES && s->is_open)
     note_error(s, subject);
+  else if (event == NODE_MESSAGE_WAITS && s->is_open)
+    note_held_message(s, *(const uint64_t *)subject);
   /* The current task only hands the reply to the task that waits for it, so discard the current
    * step. */
   else if (event == NODE_REPLY_COMES)
     s->is_open = s->is_traced = 0;
-  if (event != NODE_TASK_STOPS)
+  if (event != NODE_TASK_STOPS && event != NODE_MESSAGE_WAITS)
     s->waker = event;
 }
 
 void steps_note_send(struct node *n, uint64_t id)
 {
   struct steps *s = (struct steps *)n->observer;
-  if (!s->is_open || s->record->full_us != 0)
+  struct steps_record *r = s->record;
+  if (n->gate.leaving != 0 && r->full_us == 0) {
+    const int result =
+      bytes_format(&r->text, "{\"ticket\":%lld,\"id\":%llu}\n",
+                   (long long)ticket_in_record(s, n->gate.leaving), (unsigned long long)id);
+    note_limit_if(r, result != 0, &r->full_us);
+  }
+  if (!s->is_open || r->full_us != 0)
     return;
   step_text_event(&s->text, "send", place_of_action(s));
   step_text_number(&s->text, "id", (int64_t)id);

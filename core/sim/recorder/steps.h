@@ -1,6 +1,7 @@
 /* steps.h - records what a script does, so that a story can show it. A step is the work of one task
  * from when it wakes until it waits again or ends. Each step becomes a line of JSON;
- * lua/sim/diagnosis/steps.lua describes the fields.
+ * lua/sim/diagnosis/steps.lua describes the fields. A message that has waited at the output gate
+ * gets a line of its own when it leaves, with its `ticket` and its `id`.
  *
  * The recorder runs no Lua code, and allocates its memory outside the Lua state. But to see each
  * line that runs, it needs a hook, which may make Lua grow a stack sooner. A script that depends on

@@ -77,6 +77,7 @@ function GCounter:add(...)
     replica.check_name("g_counter.add", id,
       "only a delta, since counts under node.id can be lost after a restart")
   end
+  replica.note_change(self)
   return add(self, id, delta)
 end
 

@@ -71,6 +71,7 @@ function Register:set(...)
     error("lww_register.set: expected a replica's id, a string, and a value. After init, a node "
       .. "may leave out the id", 2)
   end
+  replica.note_change(self)
   local time = self.stamp and self.stamp[1] or 0
   self:take(value, json.array({ time + 1, id }))
 end

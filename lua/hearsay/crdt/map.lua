@@ -107,6 +107,7 @@ local updates = require "hearsay.crdt.map.updates"
 local change, now, refresh = updates.change, updates.now, updates.refresh
 local VALUE, COUNTER, SET = map_store.VALUE, map_store.COUNTER, map_store.SET
 local KIND_NAMES = { "a value", "a counter", "a set" }
+local READS_ALL = { keys = true, state = true, value = true } -- methods without a single key
 local MAX_COUNT = 1 << 53
 local MAX_TTL = 1e9 -- seconds
 local MAX_WARNINGS = 10
@@ -164,6 +165,10 @@ local function begin(self, method, key)
       type(key) == "string" and "other bytes" or type(key)), 3)
   end
   refresh(self)
+  local unsynced = self.disk and self.disk.unsynced
+  if unsynced then
+    unsynced:note_read(not READS_ALL[method] and key or nil)
+  end
 end
 
 ---@param method string

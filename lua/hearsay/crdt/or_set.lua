@@ -76,6 +76,7 @@ function ORSet:add(...)
     id = replica.life()
   end
   local text = text_of(element)
+  replica.note_change(self)
   local number, err = self.seen:advance(id)
   if not number then
     return nil, err
@@ -97,6 +98,7 @@ function ORSet:remove(element)
     error("or_set.remove: expected an element", 2)
   end
   local was_there = self:has(element)
+  replica.note_change(self)
   self.entries[text_of(element)] = nil
   if self["hearsay.changes"] then
     self["hearsay.changes"]:note(text_of(element), false, was_there)

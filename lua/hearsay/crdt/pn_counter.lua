@@ -51,6 +51,7 @@ function PNCounter:add(...)
   if delta == math.mininteger then -- it has no positive counterpart
     return nil, errors.new("abort", ("%d does not fit 64 bits"):format(delta))
   end
+  replica.note_change(self)
   local old = self[CHANGES] and self:value()
   local part = delta < 0 and self.minus or self.plus
   local change, err = part["hearsay.add"](part, id, math.abs(delta))

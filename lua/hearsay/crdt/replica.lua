@@ -9,6 +9,10 @@ local replica = {
   --- synced state.
   ---@type table<table, fun(): string>
   synced_text = setmetatable({}, { __mode = "k" }),
+  --- For each object of the library that hearsay.durable stores, the number of its own changes.
+  --- Merges do not count.
+  ---@type table<table, integer?>
+  own_changes = setmetatable({}, { __mode = "k" }),
 }
 
 local NAME_BITS = 48
@@ -37,6 +41,16 @@ function replica.life()
     life = ("%s@%x"):format(node.id, bits & (1 << NAME_BITS) - 1)
   end
   return life
+end
+
+--- Call this in each method that changes an object, except in `merge`. If the object is stored,
+--- the node's messages then wait until the change is on disk.
+---@param object table
+function replica.note_change(object)
+  local count = replica.own_changes[object]
+  if count then
+    replica.own_changes[object] = count + 1
+  end
 end
 
 --- Returns `name` if the script gave one. Otherwise returns this incarnation's name, or nil before

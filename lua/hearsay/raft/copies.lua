@@ -52,7 +52,7 @@ end
 ---@param key string
 ---@param next_piece fun(): string?
 function copies.write(key, next_piece)
-  local file <close> = assert(journals.open(copies.FILE))
+  local file <close> = assert(journals.open(copies.FILE, { gate = false }))
   local _ <close> = setmetatable({}, { __close = function() dispatch.abandon_log(file) end })
   if not is_complete(file, key) then
     drop(file, key) -- a crash may have left an incomplete backup
@@ -71,7 +71,7 @@ end
 ---@param key string
 ---@return boolean
 function copies.was_removed(key)
-  local file <close> = journals.open(copies.FILE)
+  local file <close> = journals.open(copies.FILE, { gate = false })
   return file ~= nil and file:last(key) == nil
 end
 

@@ -25,7 +25,9 @@ local lists = require "sim.base.lists"
 ---@field whole string? the text of the whole top-level variable after the change
 ---@field is_state boolean? true if the change outlives the current function call
 ---@field id integer? the id of the message that the action sends
----@field message sim.Message? the message that the action sends, unless the journal was full
+---@field ticket integer? identifies a message that has waited at the output gate
+---@field message sim.Message? the message that the action sends, unless the journal was full, or
+---  the message has never passed the gate
 ---@field duration_us integer?
 
 --- One step of a task: everything that it does from waking up until it waits again or ends. The
@@ -86,6 +88,25 @@ end
 ---@param self sim.Steps
 ---@param step sim.ScriptStep
 ---@param journal sim.Journal
+-- Decodes the recorded steps, and gives each message that has waited at the output gate its id.
+local function decode(text)
+  local list, held = {}, {}
+  for line in text:gmatch("[^\n]+") do
+    local entry = assert(json.decode(line))
+    if not entry.ticket then
+      table.insert(list, entry)
+      for _, action in ipairs(entry.events) do
+        if action.ticket then
+          held[action.ticket] = action
+        end
+      end
+    elseif held[entry.ticket] then
+      held[entry.ticket].id = entry.id
+    end
+  end
+  return list
+end
+
 local function link_actions(self, step, journal)
   local sent
   step.is_scripts = step.line ~= nil
@@ -94,7 +115,10 @@ local function link_actions(self, step, journal)
       or action.line ~= nil and action.kind ~= "load"
     if action.kind == "send" then
       sent = journal.by_id[action.id]
-      action.message, self.sender[action.id] = sent, step
+      action.message = sent
+      if action.id then
+        self.sender[action.id] = step
+      end
     elseif action.kind == "request" then
       step.request = sent
     end
@@ -160,8 +184,7 @@ function steps.read(run, journal)
   for op, request in pairs(self.request_of) do
     op_of[request] = op
   end
-  for line in text:gmatch("[^\n]+") do
-    local step = assert(json.decode(line))
+  for _, step in ipairs(decode(text)) do
     fill_files(step)
     step.number, step.time_us = #list + 1, step.time_us - run.start_us
     step.message, step.previous = journal.by_id[step.id], latest[step.task]

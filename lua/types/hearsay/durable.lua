@@ -11,9 +11,11 @@
 ---      return { type = "add_ok" }
 ---    end)
 ---
----A node writes a client's change to disk before it replies. It writes changes from other nodes in
----the background, because their origin has already stored them, and a restarted node fetches the
----changes that it lacks. With `hearsay node`, --data sets the folder of the log.
+---No message leaves the node before its own changes are on disk, so a handler may change the set or
+---the replica and simply reply (see the output gate of hearsay.log). The node writes what it has
+---merged from other nodes in the background, because their origin has already stored that, and a
+---restarted node fetches the changes that it lacks.
+---With `hearsay node`, --data sets the folder of the log.
 ---@class hearsay.durable
 local durable = {}
 
@@ -21,7 +23,7 @@ local durable = {}
 ---in the script's main part.
 ---@param file string the name of the log file
 ---@param values hearsay.seen.seen
----@param insert? fun(value: any): boolean adds a value to the set, in place of `values:add`. It must not wait
+---@param insert? fun(value: any): boolean adds a value to the set, in place of `values:add`. It must not wait. All values of clients must then go through `store:add`
 ---@param on_load? fun(before: integer) if given, values loaded from the disk bypass `insert`. `on_load` is called after each batch of loaded values, with the set's version before that batch
 ---@return hearsay.durable.Set
 function durable.set(file, values, insert, on_load) end
@@ -47,7 +49,8 @@ function a_set:add(value) end
 ---@class hearsay.durable.Replica
 local a_replica = {}
 
----Waits until the replica's current state is on disk. Raises an error if the disk fails.
+---Waits until the replica's current state is on disk. Raises an error if the disk fails. A handler
+---needs this only to handle that failure itself, since its reply waits for the disk in any case.
 function a_replica:save() end
 
 return durable

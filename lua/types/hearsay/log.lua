@@ -20,9 +20,16 @@ local log = {}
 ---@return hearsay.log.log
 function log.new() end
 
----Opens the logs in a file of this node, or makes the file. Changes are written at once, and are
----safe after a sync. A simulated node has a simulated disk. hearsay node stores the file as
----DIR/<node id>/<name>, with the folder from --data.
+---@class hearsay.log.open.options
+---@field gate? boolean (default true) false lets messages leave at once. The script must then call `sync` before it acknowledges or shows a change
+
+---Opens the logs in a file of this node, or makes the file. A simulated node has a simulated disk.
+---hearsay node stores the file as DIR/<node id>/<name>, with the folder from --data.
+---
+---Changes are written at once. The node's *output gate* then holds back all its messages, including
+---replies, until the changes before them are synced. So a kill never undoes a change that anybody
+---has heard of. If the sync fails, as on a full disk, those replies become error 13 and other
+---messages are dropped. Handlers that only read keys without unsynced changes still answer.
 ---
 ---A log in an older format is converted. If a crash has torn the last write, its bytes move to
 ---`<name>+cut1`, `<name>+cut2` and so on, and the node's log says so. You may delete those files.
@@ -31,10 +38,11 @@ function log.new() end
 ---
 ---Raises before init, and outside of a node
 ---@param name string up to 200 letters, digits, '_', '.' and '-'
+---@param options? hearsay.log.open.options
 ---@return hearsay.log.log|nil
 ---@return string|nil # the reason: there is no folder, it cannot be written, it is in use, it is damaged or cut, or it has a newer version. The file is then unchanged
 ---@return string|nil # if the reason advises a backup or salvage: the damage alone, for callers with another remedy
-function log.open(name) end
+function log.open(name, options) end
 
 ---@class hearsay.log.log
 local a_log = {}
@@ -122,8 +130,9 @@ function a_log:count(key) end
 ---@return table # array of strings
 function a_log:keys() end
 
----Waits until all changes so far are on disk, so that a kill cannot undo them. Handlers that wait
----at the same time share one sync. It returns at once for logs in memory, and if nothing has
+---Waits until all changes so far are on disk, so that a kill cannot undo them. A script needs
+---this only for a log with `gate = false`, or to handle a failure of the disk itself. Handlers that
+---wait at the same time share one sync. It returns at once for logs in memory, and if nothing has
 ---changed.
 ---
 ---Raises as node.sleep
@@ -149,8 +158,11 @@ function a_log:size() end
 ---@return table # `records`, the number of changes that it read back, and `cut_bytes`, the length of a torn write that it cut off
 function a_log:recovered() end
 
----Closes the file without a sync. The logs cannot be used afterwards. A variable with the
----attribute `<close>` does this too.
+---Closes the file. The logs cannot be used afterwards. A variable with the attribute `<close>`
+---does this too. It first syncs the changes that the output gate would wait for, and that blocks the
+---node. With `gate = false` it does not sync.
+---
+---Raises if that sync fails, unless the script has called `sync` for those changes
 function a_log:close() end
 
 return log

@@ -11,7 +11,8 @@
 
 static const char script[] =
   "local log, l, why = (require 'hearsay.log') "
-  "node.on('open', function() if l then l:close() end l, why = log.open('log') "
+  "node.on('open', function() if l then l:close() end "
+  "  l, why = log.open('log', {gate = false}) "
   "  return {type = 'open_ok', why = why} end) "
   "node.on('fill', function(m) for at = m.body.from, m.body.to do l:commit('k', at) end end) "
   "node.on('append', function(m) return {type = 'append_ok', offset = l:append('k', m.body.v)} "

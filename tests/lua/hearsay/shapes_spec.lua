@@ -22,7 +22,7 @@ describe("in a node, this raises at the script's line:", function()
     ['m("seen").new({ 1, nil, 3 })'] = "expected a list",
     ['m("seen").new():merge(table.pack(1, 2, 3))'] = "expected a list",
     ['m("log").new("name")'] = "see log.open",
-    ['m("log").open("name", { segment = 1 })'] = "log.open: expected only the name",
+    ['m("log").open("name", { segment = 1 })'] = "log.open: expected only the option gate",
     ['m("gossip").start({ policy = "batch", resend = 1 })'] = "unknown option resend",
     ['m("gossip").start({ policy = "hub", patience = 1 })'] = "unknown option patience",
     ['m("outbox").start({ receive = print, limit = 1 })'] = "unknown option limit",

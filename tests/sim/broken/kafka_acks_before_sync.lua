@@ -8,7 +8,7 @@ local sorted = require "hearsay.sorted"
 local log
 
 node.on_init(function()
-  log = assert(logs.open("kafka.log"))
+  log = assert(logs.open("kafka.log", { gate = false }))
 end)
 
 local function durable_soon(reply)

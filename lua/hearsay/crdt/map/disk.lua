@@ -6,10 +6,12 @@
 --- compaction writes its chunks.
 
 local dispatch = require "hearsay.dispatch"
+local gate = require "hearsay.gate"
 local json = require "hearsay.json"
 local map_delta = require "hearsay.crdt.map.delta"
 local map_log = require "hearsay.crdt.map.log"
 local map_recovery = require "hearsay.crdt.map.recovery"
+local map_unsynced = require "hearsay.crdt.map.unsynced"
 local node = require "hearsay"
 local tasks = require "hearsay.tasks"
 local replica = require "hearsay.crdt.replica"
@@ -30,6 +32,7 @@ local UNKNOWN_LAG = 1 << 40
 ---@class hearsay.crdt.map.disk.Disk
 ---@field map hearsay.crdt.map.Map
 ---@field log hearsay.crdt.map.log.Log
+---@field unsynced? hearsay.crdt.map.unsynced.Keys nil until the map is loaded
 ---@field saved table<string, integer> the version vector of the events that are in the log
 ---@field had_data? boolean whether the log held any changes at startup
 ---@field recovery? hearsay.crdt.map.recovery.Recovery tracks the expiry times that were loaded from
@@ -134,6 +137,7 @@ local function append_news(self, is_due)
     local _, bytes = append_record(self, self.saved)
     self.later_bytes = self.later_bytes + bytes
   end
+  self.unsynced:note_appended()
 end
 
 -- Replaces all records by a single record that holds the whole map.
@@ -191,6 +195,7 @@ local function tend(self)
     check_clock(self, self.map._wall_clocks)
   end
   append_news(self, lacks_time(self))
+  self.unsynced:prune()
   if not self.compacting:is_held() and is_compaction_due(self) then
     local ok = xpcall(self.compacting.run, dispatch.report_error, self.compacting, compact, self)
     self.must_compact = self.must_compact or not ok
@@ -244,6 +249,12 @@ function map_disk.start(file, map)
       self.saved[name] = nil
       table.insert(self.forgotten, name)
     end
+    self.unsynced = map_unsynced.new(self.log.logs)
+    gate.before_send(function()
+      if self.unsynced:has_pending() then
+        append_news(self)
+      end
+    end)
     map:_report_loaded()
     node.every(PERIOD, function() tend(self) end)
   end)

@@ -47,7 +47,7 @@ local map_log = {}
 ---@param file string
 ---@return hearsay.crdt.map.log.Log
 function map_log.open(file)
-  return setmetatable({ file = file, logs = assert(log.open(file)) }, Log)
+  return setmetatable({ file = file, logs = assert(log.open(file, { gate = false })) }, Log)
 end
 
 --- Raises an error that tells the operator how to recover from a log with missing parts.
