@@ -54,7 +54,7 @@ local function pass_on()
 end
 
 node.on("broadcast", { message = "any" }, function(msg) -- from a client
-  nesting.check(msg.body.message) -- refuses a value that is nested too deeply to be sent on
+  nesting.check(msg.body.message) -- refuses a value that the node cannot keep or send on
   if values:add(msg.body.message) then
     pass_on()
   end

@@ -19,6 +19,7 @@
 local errors = require "hearsay.errors"
 local json = require "hearsay.json"
 local map = require "hearsay.raft.map"
+local nesting = require "hearsay.nesting"
 local node = require "hearsay"
 local raft = require "hearsay.raft"
 
@@ -89,9 +90,11 @@ node.on("read", { key = "any" }, function(msg)
 end)
 
 node.on("write", { key = "any", value = "any" }, function(msg)
+  nesting.check(msg.body.key) -- refuses the request if the node's memory is full
   return group:change({ "write", text(msg.body.key), text(msg.body.value) })
 end)
 
 node.on("cas", { key = "any", from = "any", to = "any" }, function(msg)
+  nesting.check(msg.body.key)
   return group:change({ "cas", text(msg.body.key), text(msg.body.from), text(msg.body.to) })
 end)

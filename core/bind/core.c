@@ -4,6 +4,7 @@
 #include "bind/bind.h"
 #include "node/handover.h"
 #include "node/inspect/contents.h"
+#include "node/intake.h"
 #include "node/message.h"
 #include "node/node.h"
 #include "node/task.h"
@@ -66,6 +67,20 @@ static int has_opened_log(lua_State *L)
 {
   lua_pushboolean(L, node_of(L)->has_opened_log);
   return 1;
+}
+
+/* check_memory(): see intake_check. */
+static int check_memory(lua_State *L)
+{
+  intake_check(L);
+  return 0;
+}
+
+/* note_effect(): see intake_note_effect. */
+static int note_effect(lua_State *L)
+{
+  intake_note_effect(node_of(L));
+  return 0;
 }
 
 /* pending(): how many coroutines have not ended, plus the pending timers. */
@@ -363,7 +378,9 @@ int bind_core(lua_State *L)
 {
   static const luaL_Reg functions[] = {{"after", after},
                                        {"abandon_log", bind_abandon_log},
+                                       {"check_memory", check_memory},
                                        {"condition", condition},
+                                       {"note_effect", note_effect},
                                        {"contents", contents},
                                        {"every", every},
                                        {"has_opened_log", has_opened_log},

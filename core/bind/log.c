@@ -16,6 +16,7 @@
 #include "bind/bind.h"
 #include "node/durable.h"
 #include "node/gate.h"
+#include "node/intake.h"
 #include "script/lazy.h"
 #include "wire/number.h"
 
@@ -115,7 +116,10 @@ static void charge(lua_State *L, struct logs *l)
 static struct slice check_value(lua_State *L, int argument, char digits[NUMBER_INT_MAX])
 {
   struct error e;
-  charge(L, lua_touserdata(L, 1)); /* raises before it grows past the limit */
+  struct logs *l = lua_touserdata(L, 1);
+  charge(L, l);                             /* raises before it grows past the limit */
+  if (l->disk == NULL || l->disk->is_gated) /* the library's stores check for themselves */
+    intake_check(L);
   luaL_checkany(L, argument);
   if (lua_isinteger(L, argument))
     return (struct slice){digits, number_write_int(digits, lua_tointeger(L, argument))};
@@ -208,6 +212,7 @@ static int commit(lua_State *L)
   struct logs *l = lua_touserdata(L, 1);
   int64_t offset = check_offset(L, 3);
   charge(L, l);
+  intake_note_effect(node_of(L));
   lua_pushinteger(L, changed(L, log_commit(check_open(L), key, offset)));
   return 1;
 }
@@ -225,6 +230,7 @@ static int retain(lua_State *L)
   int64_t offset = check_offset(L, 3);
   if (!log_has_below(check_open(L), key, offset))
     charge(L, l); /* a call that drops entries must work at the limit too */
+  intake_note_effect(node_of(L));
   lua_pushinteger(L, changed(L, log_trim(check_open(L), key, offset)));
   if (bytes_of(l) < l->charged)
     charge(L, l);

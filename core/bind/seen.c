@@ -16,7 +16,7 @@
 #include "store/seen.h"
 
 #include "bind/bind.h"
-#include "node/node_data.h"
+#include "node/intake.h"
 #include "script/lazy.h"
 
 #define SEEN_TYPE "hearsay.seen"
@@ -86,6 +86,7 @@ static int add(lua_State *L)
 {
   struct set *s = check(L);
   charge(L, s);
+  intake_check(L);
   const int is_new = add_value(L, s, 2);
   if (is_new)
     s->added_version = seen_count(s->seen);

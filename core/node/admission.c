@@ -275,29 +275,13 @@ int admission_is_full(const struct admission *a)
   return !has_room(a) && may_queue(a);
 }
 
-static int is_node(const struct node *n, struct slice name)
-{
-  int is_found = 0;
-  if (lua_rawgeti(n->L, LUA_REGISTRYINDEX, n->ids) == LUA_TTABLE) // ids
-    for (size_t i = 1; i <= n->count && !is_found; i++) {
-      if (lua_rawgeti(n->L, -1, (lua_Integer)i) == LUA_TSTRING) { // ids id
-        struct slice id;
-        id.data = lua_tolstring(n->L, -1, &id.length);
-        is_found = slice_equal(id, name);
-      }
-      lua_pop(n->L, 1);
-    }
-  lua_pop(n->L, 1);
-  return is_found;
-}
-
 void admission_sort(struct admission *a, struct slice line)
 {
   struct node *n = a->node;
   const struct envelope *m = &a->envelope;
   struct error malformed; /* ignored: the node reports the error when it handles the line */
   (void)envelope_read(&a->envelope, line, &malformed);
-  const int is_from_peer = is_node(n, m->src);
+  const int is_from_peer = node_has_id(n, m->src);
   if (m->is_reply && map_get(&n->rpcs, (uint64_t)m->in_reply_to) != NULL) {
     node_receive(n, line);
   } else if (a->is_live && slice_equal(m->src, SLICE(LIVE_HOST))) {

@@ -159,7 +159,8 @@ int durable_open(struct durable *d, struct node *n, struct log *log, struct slic
   *d = (struct durable){.node = n, .log = log};
   if (bytes_append_slice(&d->name, name) != 0)
     return error_set(e, "out of memory");
-  wal_init(&d->wal, log, bytes_slice(&d->name), (size_t)n->limits.memory_bytes, wake, d);
+  wal_init(&d->wal, log, bytes_slice(&d->name), (size_t)limits_hard_memory_bytes(&n->limits), wake,
+           d);
   if (recovery_open(n, &d->wal, &d->found, e) != 0)
     return -1;
   /* A node that restarts often would never finish a compaction in the background. */

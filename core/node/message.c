@@ -2,6 +2,7 @@
 #include "node/message.h"
 
 #include "node/gate.h"
+#include "node/intake.h"
 #include "script/watchdog.h"
 #include "wire/envelope.h"
 #include "wire/json_write.h"
@@ -89,6 +90,7 @@ int message_send(struct node *n, lua_State *L, struct slice dest, int body, stru
     return error_set(e, "cannot send before init: the node has no id yet");
   if (!lua_istable(L, body))
     return error_set(e, "a body must be a table, not a %s", luaL_typename(L, body));
+  intake_note_effect(n);
   if (n->gate.is_used && gate_collect(n, L, e) != 0)
     return -1;
   const int is_error_reply = must_wait(n) && is_error(L, body);

@@ -1,6 +1,7 @@
 #include "node/task.h"
 
 #include "node/gate.h"
+#include "node/intake.h"
 #include "node/message.h"
 #include "node/observer.h"
 #include "node/task_errors.h"
@@ -116,7 +117,7 @@ struct task *task_new(struct node *n, enum task_kind kind, lua_CFunction functio
   n->busy_count++;
   n->unfinished += kind == TASK_MESSAGE;
   t->kind = kind;
-  t->lacked_memory = t->is_retried = t->has_heir = 0;
+  t->lacked_memory = t->is_retried = t->has_heir = t->may_add_data = 0;
   t->request_left_us = kind == TASK_MESSAGE ? LONG_JOB_US : 0;
   t->figure = NULL;
   t->spawned_at = 0;
@@ -280,6 +281,7 @@ struct task *task_spawn(lua_State *L)
   if (t != NULL && lua_checkstack(t->co, lua_gettop(L))) {
     lua_xmove(L, t->co, lua_gettop(L));
     note_spawner(t, L);
+    intake_note_effect(t->node);
     inherit(t, node_of(L)->current);
     WAIT_OBSERVER_NOTE(t->node, task_follows, t);
     return t;

@@ -20,6 +20,7 @@ struct task {
   enum task_kind kind;
   uint8_t lacked_memory; /* it ran out of memory, and then a __close handler waited */
   uint8_t is_retried;    /* the library repeats its work if it runs out of memory */
+  uint8_t may_add_data;  /* it has had an effect, so a full memory must not stop it: see intake.h */
   uint8_t has_heir;      /* it has spawned a task that counts as part of the same request */
   /* how much longer it counts as a request rather than a background job */
   int32_t request_left_us;
@@ -29,6 +30,7 @@ struct task {
   int64_t rpc_id;               /* msg_id of the request whose reply it waits for */
   int64_t rpc_timeout_us;       /* the time-out of that request */
   struct value_message message; /* the message that it handles */
+  struct slice src;             /* its sender. The coroutine's stack keeps the text */
   struct figure *figure;        /* the statistics of that message's type; may be NULL */
   int64_t began_us;
   uint64_t gate_stamp; /* of the last unsynced change that it has made or read; see gate.h */

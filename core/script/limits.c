@@ -26,7 +26,7 @@ static const struct known {
   {"--max-rpcs", offsetof(struct limits, rpcs), "a number", 1, 1000000000},
   {"--max-timers", offsetof(struct limits, timers), "a number", 1, 1000000000},
   {"--max-tasks", offsetof(struct limits, tasks), "a number", 1, 1000000000},
-  {"--max-memory", offsetof(struct limits, memory_bytes), "bytes", 1 << 20, 1ull << 50},
+  {"--max-memory", offsetof(struct limits, memory_bytes), "bytes", 1 << 19, 1ull << 50},
   {"--max-instructions", offsetof(struct limits, instructions), "a number", 10000, 1ull << 50},
   {"--max-stuck", offsetof(struct limits, stuck_s), "seconds", 2, 1000000},
 };

@@ -133,7 +133,7 @@ static void free_data(struct state_data *d)
 lua_State *state_new(const struct state_options *options, struct error *e)
 {
   const struct limits *limits = options->limits;
-  size_t most_bytes = limits == NULL ? SIZE_MAX / 2 : (size_t)limits->memory_bytes;
+  size_t most_bytes = limits == NULL ? SIZE_MAX / 2 : (size_t)limits_hard_memory_bytes(limits);
   const unsigned name_bits = options->shared != NULL ? STATE_NAME_BITS_IF_LARGE : STATE_NAME_BITS;
   if (options->root == NULL) {
     error_set(e, "the options have no root: the folder that has lua/hearsay");
@@ -159,7 +159,7 @@ lua_State *state_new(const struct state_options *options, struct error *e)
   d->is_sandboxed = options->is_sandboxed;
   d->most_text_bytes = limits == NULL ? SIZE_MAX : 2 * (size_t)limits->line_bytes;
   (void)snprintf(d->memory_error, sizeof d->memory_error,
-                 "over %zu bytes of memory (the limit is set by --max-memory)", most_bytes);
+                 "over %zu bytes of memory (the hard limit, twice --max-memory)", most_bytes);
   lua_State *L =
     d->root == NULL ? NULL : pins_new_state(arena_allocate, d, (unsigned)options->hash_seed);
   if (L == NULL) {

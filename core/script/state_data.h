@@ -42,7 +42,7 @@ struct state_data {
   size_t collected_bytes; /* the part of charged_bytes that has paced the collector */
   size_t charged_bytes;   /* memory of sets and logs */
   size_t most_text_bytes; /* the longest encoding of a value */
-  char memory_error[80];  /* the error text for the memory limit */
+  char memory_error[96];  /* the error text for the memory limit */
   struct state_mark array_mark, raw_mark; /* see value.h */
   struct state_mark lazy_mark;            /* see lazy.h */
   int name_key;                           /* the reference of the string "__name" */

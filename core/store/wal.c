@@ -204,9 +204,9 @@ static int restore(struct wal *w, const struct log_record *r, uint64_t position,
   if (place != NULL)
     place_set_position(place, w->side, position);
   if (log_bytes(w->log) > w->store.max_bytes)
-    return error_set(e,
-                     "its index takes over %zu bytes of memory (the limit is set by --max-memory)",
-                     w->store.max_bytes);
+    return error_set(
+      e, "its index takes over %zu bytes of memory (the hard limit, twice --max-memory)",
+      w->store.max_bytes);
   return 0;
 }
 

@@ -22,7 +22,8 @@ local HELP = {
   ["max-rpcs"] = "Max requests that wait for a reply (default: 250000)",
   ["max-timers"] = "Max pending timers (default: 1000000)",
   ["max-tasks"] = "Max unfinished coroutines (default: 500000)",
-  ["max-memory"] = "Max bytes of the script's Lua values, sets and logs (default: 1073741824)",
+  ["max-memory"] = "Bytes of the script's Lua values, sets and logs above which new data is "
+    .. "refused. The hard limit is twice that (default: 1073741824)",
   ["max-instructions"] = "Max Lua instructions in one call, counted after its first second of "
     .. "processor time (default: 100000000)",
   ["max-stuck"] = "Max seconds of processor time for one call. Then the process ends, and names "

@@ -18,6 +18,7 @@
 local dispatch = require "hearsay.dispatch"
 local expect = require "hearsay.internal.expect"
 local gate = require "hearsay.gate"
+local intake = require "hearsay.internal.intake"
 local json = require "hearsay.json"
 local log = require "hearsay.log"
 local nesting = require "hearsay.nesting"
@@ -118,7 +119,9 @@ function durable.set(file, values, insert, on_load)
     insert = insert or function(value) return values:add(value) end }, Set)
   node.on_init(function()
     self.logs = assert(log.open(file, { gate = false }))
+    intake.is_loading = true
     load_values(self, on_load)
+    intake.is_loading = false
     if self.is_gated then
       gate.before_send(function()
         if has_own_news(self) then

@@ -23,8 +23,8 @@ local brief = require "hearsay.brief"
 local errors = require "hearsay.errors"
 local expect = require "hearsay.internal.expect"
 local flow = require "hearsay.flow"
+local intake = require "hearsay.internal.intake"
 local json = require "hearsay.json"
-local nesting = require "hearsay.nesting"
 local node = require "hearsay"
 
 local LAST_OFFSET = math.maxinteger - 1 -- so that each offset has a next one
@@ -107,7 +107,8 @@ function kafka.serve(script)
   end
 
   node.on("send", { key = "string", msg = "any" }, function(msg)
-    nesting.check(msg.body.msg)
+    intake.check_depth(msg.body.msg)
+    intake.check_memory()
     local offset, err = given("send")(msg.body.key, msg.body.msg, msg)
     if offset then
       node.claim("the message at offset", offset, "of key", msg.body.key, msg.body.msg)

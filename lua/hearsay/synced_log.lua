@@ -17,6 +17,7 @@
 -- @module hearsay.synced_log
 
 local brief = require "hearsay.brief"
+local intake = require "hearsay.internal.intake"
 local kafka = require "hearsay.kafka"
 local log = require "hearsay.log"
 local misuse = require "hearsay.internal.misuse"
@@ -78,6 +79,7 @@ function Logs:append(key, value)
   elseif value == nil then
     refuse(self, "append", "a value", value)
   end
+  intake.check_memory()
   local logs, ends = self.logs, self.ends
   ends[key] = ends[key] or (logs:last(key) or -1) + 1
   local offset = assert(logs:append(key, value))

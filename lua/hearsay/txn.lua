@@ -20,8 +20,8 @@
 local brief = require "hearsay.brief"
 local errors = require "hearsay.errors"
 local expect = require "hearsay.internal.expect"
+local intake = require "hearsay.internal.intake"
 local json = require "hearsay.json"
-local nesting = require "hearsay.nesting"
 
 local txn = {}
 
@@ -56,7 +56,10 @@ function txn.check(operations, kinds)
       refuse("malformed_request", "operation %d: expected a key that is an integer or a string, "
         .. "got %s", i, brief(op[2]))
     end
-    nesting.check(op[3])
+    if op[1] ~= "r" then
+      intake.check_depth(op[3])
+      intake.check_memory()
+    end
   end
 end
 

@@ -119,7 +119,8 @@ void fixture_limit_memory(struct node_fixture *f, size_t more_bytes)
   struct arena *p = &state_data(f->node->L)->memory;
   if (more_bytes < SIZE_MAX)
     lua_gc(f->node->L, LUA_GCCOLLECT);
-  arena_limit(p, more_bytes < SIZE_MAX ? p->used_bytes + more_bytes : f->node->limits.memory_bytes);
+  arena_limit(p, more_bytes < SIZE_MAX ? p->used_bytes + more_bytes
+                                       : limits_hard_memory_bytes(&f->node->limits));
 }
 
 void fixture_pass(struct node_fixture *f, int64_t duration_us)

@@ -236,9 +236,9 @@ static int new_object(lua_State *L)
 
 TEST(memory_has_a_limit)
 {
-  static const char limit[] = "over 4194304 bytes of memory (the limit is set by --max-memory)";
+  static const char limit[] = "over 4194304 bytes of memory (the hard limit, twice --max-memory)";
   struct limits limits = limits_default;
-  limits.memory_bytes = 4 << 20;
+  limits.memory_bytes = 2 << 20;
   lua_State *L = make_state(&(struct state_options){.root = ".", .limits = &limits});
   lua_register(L, "object", new_object);
   for (int i = 0; i < 3; i++) {

@@ -184,7 +184,7 @@ describe("durable 5c", function()
   end)
 
   it("restarts and restores nodes whose logs exceed their memory #slow", function()
-    local nodes = limits_lab.start({ "--max-memory", "4000000" },
+    local nodes = limits_lab.start({ "--max-memory", "2000000" },
       "challenges/variants/kafka_5c_durable.lua", { nodes = 3, latency = 10, strict = true })
     assert(send(nodes, "n0", 1))
     nodes:run(3)

@@ -470,7 +470,7 @@ describe("a host of ./live", function()
     sh:write("greedy.lua", [[
       local node = require "hearsay"
       node.on("grab", function()
-        node.spawn(string.rep, "x", 2e9)
+        node.spawn(string.rep, "x", 2147483000)
         return { type = "grab_ok" }
       end)
       node.on("quit", function()

@@ -206,7 +206,7 @@ describe("./node --data", function()
         return { type = "go_ok", result = (function() %s end)() }
       end)
     ]]):format(folder .. "/n1/test.log", code))
-    local reply = ask(("./node --max-memory 2000000 --data %s %s"):format(quote(folder),
+    local reply = ask(("./node --max-memory 1000000 --data %s %s"):format(quote(folder),
       sh:path("script.lua")), { type = "go" })[2]
     return reply.result or reply.text
   end
@@ -319,7 +319,7 @@ describe("./node --data", function()
         local logs = require("hearsay.log").new()
         for i = 1, 1e6 do logs:%s("k" .. i, 1) end
       ]]):format(call))
-      local ran = sh:run("./node --max-memory 4000000 --check " .. sh:path("script.lua"))
+      local ran = sh:run("./node --max-memory 2000000 --check " .. sh:path("script.lua"))
       assert.equal(1, ran.status)
       assert.matches("over 4000000 bytes of memory", ran.err)
     end
@@ -335,7 +335,7 @@ describe("./node --data", function()
       logs:retain("k", logs:last("k"))
       assert(#("y"):rep(1300000) > 0)
     ]])
-    local ran = sh:run("./node --max-memory 4000000 --check " .. sh:path("script.lua"))
+    local ran = sh:run("./node --max-memory 2000000 --check " .. sh:path("script.lua"))
     assert.equal(0, ran.status, ran.err)
   end)
 

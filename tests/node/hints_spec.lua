@@ -211,7 +211,7 @@ describe("a real node", function()
     for _, code in ipairs({ "local t = {} for i = 1, 1e7 do t[i] = i end",
       "local function f(...) f(1, 2, 3, 4, ...) end f()" }) do
       local path = script('node.on("go", function() ' .. code .. " end)")
-      local log = sh:run("./node --max-memory 2000000 " .. path, { input = INIT .. GO .. GO }).err
+      local log = sh:run("./node --max-memory 1000000 " .. path, { input = INIT .. GO .. GO }).err
       assert(log:find("mine.lua:2: over 2000000") or log:find('handler of "go": over'), log)
     end
   end)

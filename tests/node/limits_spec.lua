@@ -28,19 +28,19 @@ describe("limits of ./node:", function()
   end
 
   it("memory", function()
-    local bodies, diagnostics = ask("--max-memory 8000000", [[
+    local bodies, diagnostics = ask("--max-memory 4000000", [[
       node.on("grow", function()
         local all = {}
         while true do all[#all + 1] = { #all } end
       end)
     ]], "grow")
-    local text = "over 8000000 bytes of memory (the limit is set by --max-memory)"
+    local text = "over 8000000 bytes of memory (the hard limit, twice --max-memory)"
     assert.same({ type = "error", in_reply_to = 2, code = 13, text = text }, bodies[1])
     assert.truthy(diagnostics:find(text, 1, true))
   end)
 
   it("memory, which a failed merge and a failed encoding give back or answer for", function()
-    local bodies = ask("--max-memory 16000000", [[
+    local bodies = ask("--max-memory 8000000", [[
       local json, seen = require "hearsay.json", require "hearsay.seen"
       local values, pad = seen.new(), ("x"):rep(10000)
       node.on("merge", function()
@@ -76,7 +76,7 @@ describe("limits of ./node:", function()
         while true do node.send("n2", { type = "flood", text = text }) end
       end)
     ]])
-    local said = talk.to("--max-memory 8000000 " .. sh:path("script.lua"),
+    local said = talk.to("--max-memory 4000000 " .. sh:path("script.lua"),
       { talk.message({ type = "flood", msg_id = 2 }) })
     local last = said.replies[#said.replies].body
     assert.equal(13, last.code)
@@ -87,9 +87,9 @@ describe("limits of ./node:", function()
 
   it("memory while the script loads", function()
     sh:write("script.lua", "local all = {} while true do all[#all + 1] = { #all } end")
-    local ran = sh:run("./node --max-memory 8000000 " .. sh:path("script.lua"))
+    local ran = sh:run("./node --max-memory 4000000 " .. sh:path("script.lua"))
     assert.equal(1, ran.status)
-    assert.equal(("hearsay: %s:1: over 8000000 bytes of memory (the limit is set by "
+    assert.equal(("hearsay: %s:1: over 8000000 bytes of memory (the hard limit, twice "
       .. "--max-memory)\n"):format(sh:path("script.lua")), ran.err)
   end)
 
@@ -235,11 +235,11 @@ describe("limits of nodes in the #simulator", function()
         return { type = "echo_ok", echo = big and msg.body.echo }
       end)
     ]])
-    assert.equal(0, test("./node --max-memory 4000000 --sandbox " .. script).status)
-    local ran = test("./node --sandbox --max-memory 1048576 " .. script)
+    assert.equal(0, test("./node --max-memory 2000000 --sandbox " .. script).status)
+    local ran = test("./node --sandbox --max-memory 524288 " .. script)
     assert.equal(1, ran.status)
     assert.truthy(sh:read("store/latest/node-logs/n1.log"):find(
-      "over 1048576 bytes of memory (the limit is set by --max-memory)", 1, true))
+      "over 1048576 bytes of memory (the hard limit, twice --max-memory)", 1, true))
   end)
 
   it("are looked at before anything runs", function()

@@ -234,6 +234,21 @@ static int low_memory(lua_State *L)
   return 1;
 }
 
+/*** Makes a script refuse its clients' new data, as it does above --max-memory, until the next call
+ * of this method or until the node restarts.
+ * @tparam string id
+ * @tparam boolean is_full
+ * @treturn integer how many requests the node has refused since it started; 0 if the node is not a
+ *   running script */
+static int full_memory(lua_State *L)
+{
+  struct node *n = member_node(world_check_node(L));
+  if (n != NULL)
+    n->intake.is_forced_full = lua_toboolean(L, 3);
+  lua_pushinteger(L, n == NULL ? 0 : (lua_Integer)n->intake.refusals);
+  return 1;
+}
+
 /* --- facts ------------------------------------------------------------- */
 
 /* Pushes a fact as a table, or nil if `f` is NULL. */
@@ -302,9 +317,18 @@ static int be_strict(lua_State *L)
   return 0;
 }
 
-const luaL_Reg world_search_methods[] = {
-  {"be_strict", be_strict},   {"broken", broken},   {"calm", calm},
-  {"facts", facts},           {"hold", hold},       {"label", label},
-  {"low_memory", low_memory}, {"release", release}, {"sightings", sightings},
-  {"sync_time", sync_time},   {"tap", tap},         {"tapped", tapped},
-  {"watch", watch},           {NULL, NULL}};
+const luaL_Reg world_search_methods[] = {{"be_strict", be_strict},
+                                         {"broken", broken},
+                                         {"calm", calm},
+                                         {"facts", facts},
+                                         {"hold", hold},
+                                         {"label", label},
+                                         {"low_memory", low_memory},
+                                         {"full_memory", full_memory},
+                                         {"release", release},
+                                         {"sightings", sightings},
+                                         {"sync_time", sync_time},
+                                         {"tap", tap},
+                                         {"tapped", tapped},
+                                         {"watch", watch},
+                                         {NULL, NULL}};

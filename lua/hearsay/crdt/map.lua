@@ -93,11 +93,11 @@
 local brief = require "hearsay.brief"
 local changes = require "hearsay.crdt.changes"
 local errors = require "hearsay.errors"
+local intake = require "hearsay.internal.intake"
 local json = require "hearsay.json"
 local malformed = require "hearsay.malformed"
 local map_delta = require "hearsay.crdt.map.delta"
 local map_store = require "hearsay.crdt.map.store"
-local nesting = require "hearsay.nesting"
 local replica = require "hearsay.crdt.replica"
 local slots = require "hearsay.crdt.map.slots"
 local sorted = require "hearsay.sorted"
@@ -179,7 +179,7 @@ local function encode(method, value)
   if not ok then
     error(("map.%s: expected a JSON value: %s"):format(method, text), 3)
   end
-  nesting.check(value)
+  intake.check_depth(value)
   return text
 end
 
@@ -280,6 +280,7 @@ function Map:put(key, value, options)
   local name, text = writer(self, "put"), encode("put", value)
   local ms = time_to_live("put", options)
   check_kind(self, "put", key, VALUE)
+  intake.check_memory()
   local time = math.floor((self.node and self.node.wall_time() or os.time()) * 1000)
   change(self, name, key, self.store:collect({}, key, VALUE),
     { kind = VALUE, texts = { text }, ms = ms, time = time })
@@ -303,6 +304,9 @@ function Map:increment(key, amount, options)
   local name, ms = writer(self, "increment"), time_to_live("increment", options)
   check_kind(self, "increment", key, COUNTER)
   local own = own_share(self, name, key)
+  if not own then
+    intake.check_memory()
+  end
   local share, sum = own and decode(own.text) or 0, decode(self.store:text_of(key)) or 0
   if math.max(math.abs(share + 0.0 + amount), math.abs(sum + 0.0 + amount)) >= MAX_COUNT then
     error(errors.new("abort", ("map.increment: %d and %d exceed 2^53"):format(sum, amount)), 0)
@@ -322,6 +326,7 @@ function Map:add(key, element, options)
   local name, text = writer(self, "add"), encode("add", element)
   local ms = time_to_live("add", options)
   check_kind(self, "add", key, SET)
+  intake.check_memory()
   local cells = self.store:collect({}, key, SET, text)
   local is_new = cells[1] == nil
   change(self, name, key, cells, { kind = SET, texts = { text }, ms = ms })

@@ -4,6 +4,8 @@
 --- each incarnation of a node, from one start to the next, is a separate replica with its own name.
 --- The code calls an incarnation a `life`.
 
+local intake = require "hearsay.internal.intake"
+
 local replica = {
   --- For each object that hearsay.durable stores, a function that returns the text of its last
   --- synced state.
@@ -47,6 +49,7 @@ end
 --- the node's messages then wait until the change is on disk.
 ---@param object table
 function replica.note_change(object)
+  intake.note_effect()
   local count = replica.own_changes[object]
   if count then
     replica.own_changes[object] = count + 1

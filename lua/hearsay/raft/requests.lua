@@ -155,6 +155,7 @@ end
 -- @tparam integer bytes of the operation
 -- @return the result; or nil and an error
 function Requests:ask(operation, bytes)
+  dispatch.note_effect() -- this task may apply entries, which a full memory must not refuse
   local server, began, trouble = self.server, node.now(), self.server.machine:why_unavailable()
   local may_wait = server.machine.setup:note_request()
   if trouble and not may_wait then

@@ -496,6 +496,13 @@ function a_world:calm() end
 ---@return integer # how many allocations have failed since the node started; 0 if the node is not a running script
 function a_world:low_memory(id, one_in) end
 
+---Makes a script refuse its clients' new data, as it does above --max-memory, until the next call
+---of this method or until the node restarts.
+---@param id string
+---@param is_full boolean
+---@return integer # how many requests the node has refused since it started; 0 if the node is not a running script
+function a_world:full_memory(id, is_full) end
+
 ---Returns the statements of one kind that nodes have made, for example with node.claim. Each
 ---subject appears once, with the first statement about it. The oldest statement comes first.
 ---For "serving", a subject appears once for each node, with that node's latest statement.

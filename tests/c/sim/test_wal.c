@@ -252,10 +252,10 @@ TEST_WITH(the_index_and_a_read_keep_to_the_limit_of_memory, struct fixture *x)
   static const char value[1000] = "";
   for (int i = 0; i < 1000; i++)
     assert_int_equal(log_append(x->r.log, SLICE("k"), (struct slice){value, sizeof value}), i);
-  x->r.node.node->limits.memory_bytes = 30000;
+  x->r.node.node->limits.memory_bytes = 15000;
   open_log(x);
   assert_int_equal(read_key(x->r.log, SLICE("k")), LOG_TOO_LARGE);
-  x->r.node.node->limits.memory_bytes = 20000;
+  x->r.node.node->limits.memory_bytes = 10000;
   assert_int_equal(recovery_try(&x->r), -1);
   assert_non_null(strstr(x->r.e.text, "its index takes over 20000 bytes"));
 }

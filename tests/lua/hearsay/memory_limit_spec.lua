@@ -4,7 +4,7 @@ local WARNING = "state may be incomplete. Raise %-%-max%-memory and restart the 
 
 -- Runs code, on line 6, in a handler. Returns its `result` a second later, and the log.
 local function run(code, payload)
-  local nodes = limits_lab.start({ "--max-memory", "1100000" }, [[
+  local nodes = limits_lab.start({ "--max-memory", "550000" }, [[
     local node, on_exit = require "hearsay", require("hearsay.scope").on_exit
     local result, chain
     local function fill() while true do chain = { chain } end end

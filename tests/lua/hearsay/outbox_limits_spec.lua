@@ -43,7 +43,7 @@ describe("an outbox", function()
   for _, case in ipairs({ { "in receive", needs = 1000000 },
     { "for its parts", kb = 600, mode = "once" } }) do
     it("delivers an entry later, and in order, if memory lacks " .. case[1], function()
-      start({ "--max-memory", "5000000" }, case.mode)
+      start({ "--max-memory", "2500000" }, case.mode)
       after("n1", { type = "hold", kb = 3400 })
       assert.same({}, after("n0", { type = "add", name = "a", needs = case.needs, kb = case.kb }))
       assert.same({}, after("n0", { type = "add", name = "b" }))
@@ -55,7 +55,7 @@ describe("an outbox", function()
   end
 
   it("repeats a receive that waited, was overtaken, and then lacked memory", function()
-    start({ "--max-memory", "5000000" })
+    start({ "--max-memory", "2500000" })
     after("n1", { type = "hold", kb = 3400 })
     assert(nodes:ask("n0", { type = "add", name = "slow", needs = 1000000 }))
     nodes:run(2)
@@ -70,7 +70,7 @@ describe("an outbox", function()
   end)
 
   it("does not call receive twice for an entry, if there is no snapshot", function()
-    start({ "--max-memory", "5000000" }, "once")
+    start({ "--max-memory", "2500000" }, "once")
     after("n0", { type = "add", name = "a", needs = 9000000 })
     assert.matches("restart the node", nodes.world:log("n1"))
     assert.same({ "b" }, after("n0", { type = "add", name = "b" }))

@@ -40,7 +40,7 @@ describe("the limit on instructions", function()
   for _, case in ipairs({
     { "of the script", "while true do end" },
     { "around the library #slow", "for i = 1, 50 do set:add(i) end while set:state() do end" },
-    { "of failed allocations", "while true do pcall(string.rep, 'x', 2e9) end" },
+    { "of failed allocations", "while true do pcall(string.rep, 'x', 2147483000) end" },
     { "of callbacks", "counter:on_change(function() counter:add(1) end) counter:add(1)" },
     { "of a set's callbacks", "set:on_change(function(n) set:add(n + 1) end) set:add(1)" },
   }) do
@@ -51,7 +51,7 @@ describe("the limit on instructions", function()
 
   describe("and a loop that fills a map #slow", function()
     local function fill(count)
-      local nodes = limits_lab.start({ "--max-instructions", "1000000", "--max-memory", "8000000" },
+      local nodes = limits_lab.start({ "--max-instructions", "1000000", "--max-memory", "4000000" },
         [[local map = require("hearsay.crdt.map").new()
         require("hearsay").on("fill", function(msg)
           for i = 1, msg.body.count or math.huge do map:put("key " .. i, i) end

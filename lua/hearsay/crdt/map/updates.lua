@@ -2,6 +2,7 @@
 -- error interrupts a change, the change is completed before the map is used again, or dropped if it
 -- was a local write that had no effect yet.
 
+local intake = require "hearsay.internal.intake"
 local map_delta = require "hearsay.crdt.map.delta"
 local map_store = require "hearsay.crdt.map.store"
 local slots = require "hearsay.crdt.map.slots"
@@ -132,6 +133,7 @@ local function change(self, name, key, old, write)
     end
   end
   if to > from then
+    intake.note_effect()
     if self.disk and self.disk.unsynced then
       self.disk.unsynced:note_change(key)
     end

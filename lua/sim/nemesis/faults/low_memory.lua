@@ -1,20 +1,41 @@
---- The `low-memory` fault makes some allocations of a script fail, as they do near --max-memory.
+--- The `low-memory` fault brings a script to one of its two limits of memory. Above --max-memory,
+--- it refuses new data. At the hard limit, some of its allocations fail.
 
 local format = require "sim.base.format"
 local stops = require "sim.nemesis.stops"
 local targets = require "sim.nemesis.targets"
 
 local ONE_IN = { 30, 100, 300, 1000 } -- one in this many allocations fails
+local SOFT_SHARE = 0.25 -- of the windows, in which the nodes only refuse new data
+
+---@param world table
+---@param group string[]
+---@param who string
+local function refuse_new_data(world, group, who)
+  local before, count = {}, 0
+  for i, id in ipairs(group) do
+    before[i] = world:full_memory(id, true)
+  end
+  return ("the memory is full at %s"):format(who), function()
+    for i, id in ipairs(group) do
+      count = count + math.max(0, world:full_memory(id, false) - before[i])
+    end
+  end, group, nil, { effects = function() return count end }
+end
 
 ---@type sim.Fault
 return {
-  help = "some allocations of a script fail. A node with a disk then restarts",
+  help = "a script refuses new data, or some of its allocations fail. After a failed allocation, a "
+    .. "node with a disk restarts",
   strikes = "nodes", takes_nodes = true, is_special = true, engines = { "lua" },
   stopped = "short of memory",
   effect = { verb = "refused", noun = "allocation", idle = "the nodes allocated little meanwhile" },
   begin = function(cluster, random, nodes)
     local world, group, who = cluster.world, targets.chosen_or_drawn(cluster.nodes, random, nodes)
     local one_in, before, count = targets.pick(random, ONE_IN), {}, 0
+    if random:unit() < SOFT_SHARE then
+      return refuse_new_data(world, group, who)
+    end
     for i, id in ipairs(group) do
       before[i] = world:low_memory(id, one_in)
     end

@@ -118,7 +118,7 @@ end)
 
 describe("a state with `save` and `load`", function()
   it("is compared and saved in six times its size of memory", function()
-    local nodes = limits_lab.start({ "--max-memory", "60000000" }, [[
+    local nodes = limits_lab.start({ "--max-memory", "30000000" }, [[
       local node, state = require "hearsay", {}
       local group = require("hearsay.raft").start { durable = true, snapshot = 2,
         apply = function() for i = 1, 1000 do state[i] = ("x"):rep(10000) end end,

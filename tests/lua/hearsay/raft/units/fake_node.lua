@@ -145,6 +145,7 @@ local function add_statements(host, node)
   local function state(kind)
     return function(...) table.insert(host.facts, words(kind, ...)) end
   end
+  host.dispatch.note_effect = function() end
   node.claim, host.dispatch.declare = state("claim"), state("declare")
   host.dispatch.stored, host.dispatch.counted = state("stored"), state("counted")
   function node.sometimes() end

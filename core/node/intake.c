@@ -1,0 +1,80 @@
+#include "node/intake.h"
+
+#include "node/node.h"
+
+#include <lauxlib.h>
+
+enum {
+  REQUEST_COPIES = 6, /* that a value may have at once, on its way into a set and to the peers */
+  MIN_PAUSE_US = 250000
+};
+
+/* Whether the memory has room for a request, if `used_bytes` of it are taken. */
+static int has_room(const struct node *n, size_t used_bytes, size_t soft_bytes)
+{
+  return used_bytes <= soft_bytes &&
+         used_bytes + REQUEST_COPIES * n->line.length <= limits_hard_memory_bytes(&n->limits);
+}
+
+/* Garbage does not count, but only a full collection tells it from live data. So that a node near
+ * its limit does not collect for each request, a result holds for a while: "full" for ten times as
+ * long as the collection took, and "not full" until the memory has grown by a sixteenth. */
+static int is_full(struct node *n, lua_State *L)
+{
+  struct intake *in = &n->intake;
+  const size_t soft_bytes = (size_t)n->limits.memory_bytes;
+  const size_t used_bytes = state_data(L)->memory.used_bytes;
+  if (in->is_forced_full)
+    return 1;
+  if (has_room(n, used_bytes,
+               in->collect_above_bytes > soft_bytes ? in->collect_above_bytes : soft_bytes))
+    return 0;
+  if (n->now_us < in->full_until_us)
+    return 1;
+  const int64_t began_us = node_turn_us(n);
+  const size_t live_bytes = state_live_bytes(L);
+  if (live_bytes > soft_bytes) {
+    in->full_until_us = n->now_us + MIN_PAUSE_US + 10 * (node_turn_us(n) - began_us);
+    in->collect_above_bytes = 0;
+  } else {
+    in->collect_above_bytes = live_bytes + soft_bytes / 16;
+  }
+  return !has_room(n, live_bytes, soft_bytes);
+}
+
+static int is_clients_request(const struct node *n, const struct task *t)
+{
+  return t->kind == TASK_MESSAGE && t->message.msg_id.is_there && !t->is_retried &&
+         !node_has_id(n, t->src);
+}
+
+static void refuse(struct node *n, lua_State *L)
+{
+  enum { WARNING_INTERVAL_US = 10 * 1000000 };
+  struct intake *in = &n->intake;
+  in->refusals++;
+  if (!in->is_forced_full && n->now_us >= in->next_warning_us) {
+    node_logf(n, "hearsay: warning the memory is full, so new data gets error 11. Remove data, or "
+                 "raise --max-memory");
+    in->next_warning_us = n->now_us + WARNING_INTERVAL_US;
+  }
+  state_require(L, "hearsay.codes");
+  lua_getfield(L, -1, "make");
+  lua_pushliteral(L, "temporarily_unavailable");
+  lua_pushliteral(L, "the node's memory has no room for new data");
+  lua_call(L, 2, 1);
+  (void)lua_error(L);
+}
+
+void intake_check(lua_State *L)
+{
+  struct node *n = node_of(L);
+  struct task *t = n == NULL ? NULL : n->current;
+  if (t == NULL || t->may_add_data)
+    return;
+  const int may_be_full = n->intake.is_forced_full || !has_room(n, state_data(L)->memory.used_bytes,
+                                                                (size_t)n->limits.memory_bytes);
+  if (may_be_full && is_clients_request(n, t) && is_full(n, L))
+    refuse(n, L);
+  t->may_add_data = 1;
+}

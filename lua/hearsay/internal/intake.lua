@@ -1,0 +1,87 @@
+--- The checks with which the library refuses a client's value, before it changes any state. They
+--- raise errors of hearsay.errors, which become the reply. hearsay.nesting combines all three.
+
+local codes = require "hearsay.codes"
+local json = require "hearsay.json"
+
+local intake = {}
+
+local LEVELS = 124 -- the library's messages wrap a value in up to four levels
+local MAX_ESCAPE <const> = 6 -- the most bytes of JSON for one byte of a string
+local MAX_SCALAR <const> = 26 -- the most bytes of JSON for a number, or for a value's punctuation
+
+-- Returns an upper bound of a value's length as JSON, or nil if the value is nested too deeply.
+---@param value any
+---@param levels integer
+---@return number?
+local function max_bytes(value, levels)
+  local kind = type(value)
+  if kind == "string" then
+    return MAX_ESCAPE * #value + MAX_SCALAR
+  elseif kind ~= "table" then
+    return kind == "userdata" and value ~= json.null and math.huge or MAX_SCALAR
+  elseif levels == 0 then
+    return nil
+  end
+  local sum = MAX_SCALAR
+  for key, inner in next, value do
+    local bytes = max_bytes(inner, levels - 1)
+    if not bytes then
+      return nil
+    end
+    sum = sum + bytes + (type(key) == "string" and MAX_ESCAPE * #key or 0) + MAX_SCALAR
+  end
+  return sum
+end
+
+--- Raises error 12 if a value is nested too deeply for the library's messages.
+---@param value any
+---@param extra? integer additional levels to allow, if the value is itself a wrapper
+---@return number # an upper bound of the value's length as JSON
+function intake.check_depth(value, extra)
+  return max_bytes(value, LEVELS + (extra or 0)) or error(codes.make("malformed_request",
+    ("a value may be nested %d deep at most, or it cannot be passed on"):format(LEVELS)), 0)
+end
+
+-- A message of any transport has room for a value of this length.
+local ALWAYS_FITS <const> = 256
+
+--- Raises error 12 if no message to a peer can carry a value.
+---@param value any
+---@param bound number the result of `check_depth`
+function intake.check_size(value, bound)
+  local node = bound > ALWAYS_FITS and not intake.is_loading and package.loaded.hearsay
+  local peers = node and rawget(node, "peers")
+  if not (peers and peers[1]) then
+    return
+  end
+  local capacity = require("hearsay.flow").capacity()
+  local bytes = bound > capacity and #json.encode(value) or 0
+  if bytes > capacity then
+    error(codes.make("malformed_request", ("a value of %d bytes cannot be passed on, since a "
+      .. "message has room for %d"):format(bytes, capacity)), 0)
+  end
+end
+
+--- True while a store adds values from its disk. They were acknowledged, so their size is no
+--- reason to refuse them.
+intake.is_loading = false
+
+--- Raises error 11 if the running task handles a client's request, and the node's memory is full
+--- (core/node/intake.h). Call it before a change that adds data.
+function intake.check_memory()
+  local dispatch = package.loaded["hearsay.dispatch"]
+  if dispatch then
+    dispatch.check_memory()
+  end
+end
+
+--- Notes that the running task has changed something, so `check_memory` lets it finish.
+function intake.note_effect()
+  local dispatch = package.loaded["hearsay.dispatch"]
+  if dispatch then
+    dispatch.note_effect()
+  end
+end
+
+return intake
