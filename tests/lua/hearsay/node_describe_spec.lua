@@ -42,7 +42,7 @@ describe("a node's description", function()
         node.every(10, function() return kept end)
         for _ = 1, 2 do node.after(5, function() end) end
         node.after(1, function() end):cancel()
-        kept.disk = log.open("mine")
+        kept.disk = log.open("mine", { gate = false })
         kept.disk:append("k", 1)
         log.open("closed"):close()
         for _, lag in ipairs({ -3, -1, -2 }) do node.measure("lag", lag) end

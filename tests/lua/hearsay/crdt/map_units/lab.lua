@@ -50,6 +50,9 @@ local function add_fakes(host, seed)
   function disk.read(_, ...) return disk.stored:read(...) end
   function disk.start(_, key) return disk.stored:start(key) end
   function host.dispatch.note_earlier_run() end
+  -- tests/lua/hearsay/gate_spec.lua tests the map with the real gate.
+  host.modules["hearsay.gate"] = { before_send = function() end, hold = function() return 0 end,
+    note_read = function() return true end }
   host.modules["hearsay.flow"] = { limit = function() return 64 << 10 end }
   host.modules["hearsay.internal.transfer"] =
     { start = function(...) return new_transfers(host, ...) end }
