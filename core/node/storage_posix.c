@@ -24,6 +24,11 @@
 /* Enough for consumers that keep up. The operating system caches the rest. */
 enum { CACHE_BYTES = 96 << 10 };
 
+struct sync_outcome {
+  int error;         /* errno, or 0 */
+  int is_for_folder; /* the file was synced, and the error comes from its folder */
+};
+
 struct posix_file {
   struct file file; /* must be first */
   struct storage *storage;
@@ -55,7 +60,7 @@ struct posix_file {
   pthread_mutex_t lock; /* of the fields below */
   pthread_cond_t has_order;
   int must_sync, must_end;
-  int sync_error; /* errno, or 0 */
+  struct sync_outcome sync_outcome;
 };
 
 static struct posix_file *posix_file(struct file *f)
@@ -211,22 +216,35 @@ static int append(struct file *file, struct slice data, struct error *e)
   return 0;
 }
 
-/* Syncs the file, and its folder if the name is new. Returns 0, or errno. */
-static int sync_file(const struct posix_file *f)
+/* Syncs the file, and its folder if the name is new. */
+static struct sync_outcome sync_file(const struct posix_file *f)
 {
   const int fds[] = {f->fd, f->target_folder_fd >= 0 ? f->target_folder_fd : f->folder_fd};
   for (int i = 0; i < (f->name_is_durable ? 1 : 2); i++)
     while (system_sync(fds[i]) != 0)
       if (errno != EINTR)
-        return errno;
-  return 0;
+        return (struct sync_outcome){.error = errno, .is_for_folder = i == 1};
+  return (struct sync_outcome){0};
 }
 
-/* A sync has ended with this errno, or 0. */
-static int end_sync(struct posix_file *f, int error, const char *what, struct error *e)
+/* Describes the errno of a folder's failed sync. */
+static const char *why_folder_is_unsynced(int error)
 {
-  if (error != 0)
-    give_up(f, what, error);
+  if (error == EINVAL || error == ENOTSUP)
+    return "this file system cannot sync folders, so a crash could lose whole files. Put the data "
+           "on another file system";
+  return strerror(error);
+}
+
+/* Records how a sync has ended. */
+static int end_sync(struct posix_file *f, struct sync_outcome outcome, const char *what,
+                    struct error *e)
+{
+  if (outcome.is_for_folder)
+    error_set(&f->broken, "%s: cannot sync its folder: %s", f->path,
+              why_folder_is_unsynced(outcome.error));
+  else if (outcome.error != 0)
+    give_up(f, what, outcome.error);
   else
     f->name_is_durable = 1;
   return verify(&f->file, e) < 0 ? -1 : 0;
@@ -261,7 +279,7 @@ static void *sync_in_thread(void *ctx)
       (void)pthread_cond_wait(&f->has_order, &f->lock);
     const int syncs = f->must_sync;
     if (syncs)
-      f->sync_error = sync_file(f);
+      f->sync_outcome = sync_file(f);
     f->must_sync = 0;
     (void)pthread_mutex_unlock(&f->lock);
     if (!syncs)
@@ -421,10 +439,10 @@ static int complete_some(struct storage *s)
       continue;
     }
     (void)pthread_mutex_lock(&f->lock);
-    const int error = f->sync_error;
+    const struct sync_outcome outcome = f->sync_outcome;
     (void)pthread_mutex_unlock(&f->lock);
     f->request = NULL;
-    int result = end_sync(f, error, "cannot sync", NULL);
+    int result = end_sync(f, outcome, "cannot sync", NULL);
     request->done(request, result != 0 ? f->broken.text : NULL);
   }
   return bytes > 0;
@@ -463,12 +481,15 @@ static int open_folder(const char *path, struct error *e)
   int fd = is_new || errno == EEXIST ? open(path, flags) : -1;
   int above = fd >= 0 && is_new ? openat(fd, "..", flags) : -1;
   int is_durable = !is_new || (above >= 0 && system_sync(above) == 0);
-  if (fd < 0 || !is_durable)
+  if (fd < 0)
     error_set(e, "cannot make the folder %s: %s", path, strerror(errno));
+  else if (!is_durable)
+    error_set(e, "cannot sync the folder above %s: %s", path, why_folder_is_unsynced(errno));
   if (above >= 0)
     (void)close(above);
   if (fd >= 0 && !is_durable) {
     (void)close(fd);
+    (void)rmdir(path); /* or the next start would take the folder for a synced one */
     return -1;
   }
   return fd;

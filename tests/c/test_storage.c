@@ -485,6 +485,23 @@ TEST_WITH(truncation_that_fails, struct fixture *p)
   f->vtable->close(f);
 }
 
+TEST_WITH(a_file_system_that_cannot_sync_folders_is_named, struct fixture *p)
+{
+  unit_need_wrapped_calls();
+  struct error e;
+  failing_calls_set_all(CALL_SYNC, 0, EINVAL);
+  for (int start = 1; start <= 2; start++)
+    assert_open_fails(p, SLICE("n1"), "log", "this file system cannot sync folders");
+  (void)failing_calls_off();
+
+  struct file *f = open_file(p, "log");
+  failing_calls_set(CALL_SYNC, 1, EINVAL); /* the first call syncs the file itself */
+  assert_int_equal(f->vtable->flush(f, &e), -1);
+  assert_int_equal(failing_calls_off(), 1);
+  assert_non_null(strstr(e.text, "cannot sync its folder: this file system cannot sync folders"));
+  f->vtable->close(f);
+}
+
 /* The first sync of a new or renamed file also syncs the folder. */
 TEST_WITH(a_name_is_synced_once, struct fixture *p)
 {
