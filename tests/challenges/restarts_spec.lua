@@ -382,6 +382,22 @@ describe("durable 5a", function()
 end)
 
 describe("flake ids", function()
+  it("only grow with a disk, although each restart sets the clock back", function()
+    local nodes, last = start("unique_ids_2", { nodes = 2, args = { durable = true } }), 0
+    for life = 1, 6 do
+      for _, pause in ipairs({ 0, 0.4, life }) do
+        nodes:run(pause)
+        local id = nodes:ask("n0", { type = "generate" }).id
+        assert.equal("integer", math.type(id))
+        assert.is_true(id > last)
+        assert.equal(0, id >> 21 & 1) -- the node's place
+        last = id
+      end
+      nodes.world:skew("n0", -60 * life)
+      nodes:restart("n0")
+    end
+  end)
+
   it("do not repeat on a clock before 2024 #slow", function()
     local nodes, is_given = start("unique_ids_2", { nodes = 64 }), {}
     nodes.world:skew("n0", -1e9)

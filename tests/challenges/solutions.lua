@@ -43,6 +43,7 @@ local CLAIMS = {
   ["unique_ids_2.lua"] = {
     { but = "kill" }, -- who starts again on a clock that has gone back repeats its ids
     { but = "skew" },
+    { but = "", arguments = "durable=true" },
     { but = "", arguments = "counter" },
     { but = "", arguments = "uuid7" },
   },
