@@ -28,6 +28,7 @@
 -- @module hearsay.kv
 
 local brief = require "hearsay.brief"
+local copies = require "hearsay.internal.copies"
 local errors = require "hearsay.errors"
 local expect = require "hearsay.internal.expect"
 local ids = require "hearsay.ids"
@@ -150,6 +151,7 @@ end
 -- @return like read
 function Store:read_newest(key, default)
   need(key, "read_newest", "key")
+  key = copies.of(key) -- the caller's table may change while this call waits
   local ok, err = self:barrier()
   if not ok then
     return nil, err
@@ -158,10 +160,6 @@ function Store:read_newest(key, default)
 end
 
 -- The function of update may change its argument, so the original is copied.
-local function copy(value)
-  return type(value) == "table" and json.decode(json.encode(value)) or value
-end
-
 local function frozen(value)
   return type(value) == "table" and json.raw(json.encode(value)) or value
 end
@@ -174,7 +172,7 @@ function Store:try(key, fn, default, attempt)
   local old, err = read(self, key)
   local is_new = default ~= nil and err and err.name == "key_does_not_exist"
   if is_new then
-    old = copy(default)
+    old = copies.of(default)
   elseif err then
     return nil, err.definite and err or errors.new("temporarily_unavailable",
       ("%s: key %s could not be read: %s"):format(self.service, json.encode(key), tostring(err)))
@@ -200,6 +198,7 @@ end
 -- out: nobody knows whether it was done. With `ensure` a cas that was refused is in doubt as well,
 -- until the function has seen that the change is missing: the network may have delivered it twice.
 function Store:change(key, fn, default, is_repeatable)
+  key, default = copies.of(key), copies.of(default) -- they may change while this call waits
   local in_doubt, refused
   local function see(old)
     local new, problem = fn(old)

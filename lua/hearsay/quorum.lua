@@ -6,6 +6,7 @@
 --     end
 -- @module hearsay.quorum
 
+local copies = require "hearsay.internal.copies"
 local errors = require "hearsay.errors"
 local expect = require "hearsay.internal.expect"
 local lists = require "hearsay.internal.lists"
@@ -39,6 +40,7 @@ function quorum.ask(ids, body, options)
     error("quorum.ask: expected a list of ids and a body", 2)
   end
   local taken = take_options("quorum.ask", OPTIONS, options or {})
+  body = copies.of(body) -- the requests leave later, in tasks of their own
   local count, open, changed = taken.count or #ids // 2 + 1, #ids, node.condition()
   local replies, senders, mistake, has_returned = {}, {}, nil, false
   local function ask(id)

@@ -27,6 +27,7 @@
 -- no scores.
 -- @module hearsay.gossip.gossipsub
 
+local copies = require "hearsay.internal.copies"
 local flow = require "hearsay.flow"
 local gossip = require "hearsay.gossip"
 local json = require "hearsay.json"
@@ -261,7 +262,7 @@ function Mesh:add(value)
   end
   resize_mesh(self) -- the mesh is still empty if the first heartbeat has not happened yet
   self.count = self.count + 1
-  take(self, ("%s/%s/%d"):format(node.id, link.session(), self.count), value)
+  take(self, ("%s/%s/%d"):format(node.id, link.session(), self.count), copies.of(value))
   return true
 end
 

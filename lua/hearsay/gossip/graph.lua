@@ -18,8 +18,24 @@ local graph = {}
 -- In clusters up to this size, the first node checks the graph of a topology message for defects.
 local CHECKED = 300
 
---- Validates the option `topology`. Returns the lower-case name of a built-in graph, and any other
---- graph unchanged.
+-- Copies a table of neighbour lists, because the graph is built only at init. The table is checked
+-- then too, so this keeps whatever else it finds.
+---@param given any
+---@param levels integer how many levels of tables to copy
+---@return any
+local function copied(given, levels)
+  if type(given) ~= "table" or levels == 0 then
+    return given
+  end
+  local copy = {}
+  for key, value in next, given do
+    copy[key] = copied(value, levels - 1)
+  end
+  return setmetatable(copy, getmetatable(given))
+end
+
+--- Validates the option `topology`. Returns the lower-case name of a built-in graph, a copy of a
+--- table, and any other graph unchanged.
 ---@param wanted any
 ---@return hearsay.internal.graph.Wanted? wanted
 ---@return string? why the error, if the option is invalid
@@ -27,7 +43,7 @@ function graph.read(wanted)
   if wanted == nil then
     return nil
   elseif type(wanted) == "function" or type(wanted) == "table" then
-    return require("hearsay.internal.graph").name_of(wanted) or wanted
+    return require("hearsay.internal.graph").name_of(wanted) or copied(wanted, 2)
   elseif type(wanted) ~= "string" then
     return nil, "topology must be a name, a file, a table or a function, got " .. type(wanted)
   elseif wanted:lower() == "given" then

@@ -18,6 +18,7 @@
 -- both count as useful. Our nodes are not synchronized, so the option `grace` imitates that.
 -- @module hearsay.gossip.rumor
 
+local copies = require "hearsay.internal.copies"
 local dispatch = require "hearsay.dispatch"
 local json = require "hearsay.json"
 local nesting = require "hearsay.nesting"
@@ -122,7 +123,7 @@ function Rumor:add(value)
     self.is_fresh[text] = true
     node.after(self.options.grace, function() self.is_fresh[text] = nil end)
   end
-  node.spawn(monger, self, value)
+  node.spawn(monger, self, copies.of(value))
   return true
 end
 
