@@ -22,6 +22,7 @@ local errors = require "hearsay.errors"
 local expect = require "hearsay.internal.expect"
 local json = require "hearsay.json"
 local malformed = require "hearsay.malformed"
+local names = require "hearsay.crdt.names"
 local replica = require "hearsay.crdt.replica"
 local take_options = require "hearsay.take_options"
 
@@ -73,10 +74,12 @@ function Hybrid:advance(physical, time, counter)
 end
 
 --- Returns a stamp for an event of this node, such as sending a message.
----@param id? string defaults to a name that is unique to this incarnation of the node
+---@param id? string defaults to a name that is unique to this clock and this start of the node
 ---@return table # the array [microseconds, counter, id]
 function Hybrid:stamp(id)
-  id = id or replica.or_life(id)
+  if id == nil and replica.is_in_node() then
+    id = names.reserved(self)
+  end
   if type(id) ~= "string" then
     error("hybrid.stamp: expected a node's id, a string, got " .. type(id), 2)
   end

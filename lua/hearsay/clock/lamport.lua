@@ -9,9 +9,8 @@
 -- If one event could have caused another, its stamp is smaller. The reverse does not hold: either
 -- of two concurrent events may have the smaller stamp. Version vectors can detect concurrency.
 --
--- A stamp is [time, id]. No node uses a time twice, so all stamps differ. A restarted node has
--- forgotten its time, so by default the id is new at each start. All nodes order two stamps
--- alike.
+-- A stamp is [time, id]. No clock uses a time twice, and by default each clock has its own id,
+-- which is new at each start of the node. So all stamps differ. All nodes order two stamps alike.
 --
 -- Source: L. Lamport, Time, Clocks, and the Ordering of Events in a Distributed System, CACM 21(7),
 -- 1978. All calls are O(1).
@@ -20,6 +19,7 @@
 local expect = require "hearsay.internal.expect"
 local json = require "hearsay.json"
 local malformed = require "hearsay.malformed"
+local names = require "hearsay.crdt.names"
 local replica = require "hearsay.crdt.replica"
 
 local Lamport = { __name = "hearsay.lamport" }
@@ -50,10 +50,12 @@ function Lamport:tick()
 end
 
 --- Counts an event of this node, and returns its stamp.
--- @tparam[opt] string id by default a name that is new at each start of the node
+-- @tparam[opt] string id by default this clock's own name, which is new at each start of the node
 -- @treturn table the array [time, id]
 function Lamport:stamp(id)
-  id = id or replica.or_life(id)
+  if id == nil and replica.is_in_node() then
+    id = names.reserved(self)
+  end
   if id ~= checked_id or id == nil then
     expect.that("lamport:stamp", id ~= nil and type(id) ~= "table", "a node's id", id)
     checked_id = id

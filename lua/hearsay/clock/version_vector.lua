@@ -24,6 +24,7 @@ local errors = require "hearsay.errors"
 local expect = require "hearsay.internal.expect"
 local json = require "hearsay.json"
 local malformed = require "hearsay.malformed"
+local names = require "hearsay.crdt.names"
 local replica = require "hearsay.crdt.replica"
 
 ---@class hearsay.clock.version_vector.Vector
@@ -79,15 +80,23 @@ function Vector:get(id)
   return self.counts[id] or 0
 end
 
+---@param self hearsay.clock.version_vector.Vector
+---@param id string
+---@return integer
+local function count_of(self, id)
+  return self.counts[id] or 0
+end
+
 --- Increases the count of a replica. Only that replica itself may do so.
----@param id? string the replica's name. The default is unique to this incarnation of the node,
----  because a restarted node has forgotten its earlier count
+---@param id? string the replica's name. By default each vector is its own replica, and is named
+---  as the objects of hearsay.crdt are
 ---@param by? integer (default 1) the amount to add, which must not be negative
 ---@return integer? # the new count; nil on an error, which changes nothing
 ---@return hearsay.errors.err? # abort if the count would not fit 64 bits
 function Vector:advance(id, by)
-  id = id or replica.or_life(id)
-  if not by and id ~= checked_id then
+  if id == nil and replica.is_in_node() then
+    id = names.for_change(self, count_of, self.counts)
+  elseif not by and id ~= checked_id then
     checked_id = id
     replica.check_name("version_vector:advance", id,
       "no argument, since counts under node.id can repeat after a restart")
@@ -101,6 +110,7 @@ function Vector:advance(id, by)
     return nil, errors.new("abort", ("%d and %d of %s do not fit 64 bits"):format(count, by, id))
   end
   if by > 0 then
+    names.note_count(self, id, count + by)
     self.counts[id] = count + by
   end
   return count + by

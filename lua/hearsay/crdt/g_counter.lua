@@ -15,6 +15,7 @@ local changes = require "hearsay.crdt.changes"
 local errors = require "hearsay.errors"
 local expect = require "hearsay.internal.expect"
 local malformed = require "hearsay.malformed"
+local names = require "hearsay.crdt.names"
 local replica = require "hearsay.crdt.replica"
 local version_vector = require "hearsay.clock.version_vector"
 
@@ -34,6 +35,10 @@ function g_counter.new(...)
   return setmetatable({ vector = version_vector.new() }, GCounter)
 end
 
+local function count_of(self, id)
+  return self.vector.counts[id] or 0
+end
+
 local function add(self, id, delta)
   if math.type(delta) ~= "integer" or delta < 0 then
     expect.object(self, "add")
@@ -51,6 +56,7 @@ local function add(self, id, delta)
   local counts = self.vector.counts -- vector:advance would repeat the checks
   local count = (counts[id] or 0) + delta
   if delta > 0 then
+    names.note_count(self, id, count)
     counts[id] = count
   end
   if self[CHANGES] then
@@ -69,10 +75,9 @@ GCounter["hearsay.add"] = add -- for pn_counter, which checks the name itself
 --   Nothing is changed
 function GCounter:add(...)
   local id, delta = ...
-  if delta == nil then
-    id, delta = replica.arguments(self, select("#", ...), id)
-  end
-  if id ~= checked_id then
+  if delta == nil and replica.is_name_omitted(self, select("#", ...)) then
+    id, delta = names.for_change(self, count_of, self.vector.counts), id
+  elseif id ~= checked_id then
     checked_id = id
     replica.check_name("g_counter.add", id,
       "only a delta, since counts under node.id can be lost after a restart")

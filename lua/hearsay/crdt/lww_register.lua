@@ -5,11 +5,15 @@
 --     name:set("Ada")
 --     name:value()                 -- "Ada"
 --
--- Each write gets a Lamport stamp, [time, replica], that is greater than the stamp of the value it
--- replaces. Replicas keep the value with the greatest stamp. So one of two concurrent writes is
--- lost, and all replicas lose the same one; use an or_set if both matter. A node that restarts
--- without a disk has no value until a peer's state arrives, so an older value may win over a write
--- that it makes before then. All calls are O(1).
+-- Each write gets a stamp, [time, replica], and replicas keep the value with the greatest stamp.
+-- The time comes from the node's wall clock, and always exceeds the time of the value that the
+-- write replaces. So a write wins over every write that its replica has seen. Between writes that
+-- have not seen each other, also across a restart, the later one by the writers' wall clocks wins.
+-- The other write is lost; use an or_set if both matter. Before init and in plain Lua, the time
+-- only counts the writes.
+--
+-- A default that a node writes when it starts would be the latest write. Apply a default when you
+-- read instead, as in `name:value() or "nobody"`. The cost of a call grows only with the value.
 -- @module hearsay.crdt.lww_register
 
 local changes = require "hearsay.crdt.changes"
@@ -17,20 +21,19 @@ local expect = require "hearsay.internal.expect"
 local json = require "hearsay.json"
 local lamport = require "hearsay.clock.lamport"
 local malformed = require "hearsay.malformed"
+local names = require "hearsay.crdt.names"
+local nesting = require "hearsay.nesting"
 local replica = require "hearsay.crdt.replica"
+local write_time = require "hearsay.crdt.write_time"
 
 ---@class hearsay.crdt.lww_register.Register
----@field content any
+---@field content string? the value as JSON
 ---@field stamp table?
 ---@field ["hearsay.changes"] hearsay.crdt.changes.Changes?
 local Register = { __name = "hearsay.lww_register" }
 Register.__index = Register
 
 local lww_register = {}
-
--- The name of the field that caches the register's value as JSON. The field is set only if the
--- register has callbacks.
-local TEXT <const> = "hearsay.text"
 
 --- Makes a register without a value.
 ---@param ... nil no arguments are allowed; pass an initial state to `merge`
@@ -40,52 +43,64 @@ function lww_register.new(...)
   return setmetatable({}, Register)
 end
 
+---@param text string
+---@return any
+local function decode(text)
+  return (json.decode(text, false, true))
+end
+
 ---@param value any
 ---@param stamp table
 ---@return boolean # whether the stamp is later than ours, so that the value has replaced ours
 function Register:take(value, stamp)
   local order = self.stamp and lamport.compare(stamp, self.stamp) or 1
+  if order < 0 then
+    return false
+  end
+  local text, old = json.encode(value, true), self.content
   -- Two different writes have equal stamps only if two replicas used the same name. In that case we
   -- break the tie by comparing the values, so that all replicas choose the same value.
-  local is_later = order > 0
-    or order == 0 and json.encode(value, true) > json.encode(self.content, true)
-  if is_later then
-    local old, text = self[TEXT], self["hearsay.changes"] and json.encode(value, true)
-    self.content, self.stamp, self[TEXT] = value, stamp, text
-    if self["hearsay.changes"] then
-      self["hearsay.changes"]:report(text, old)
-    end
+  if order == 0 and text <= old then
+    return false
   end
-  return is_later
+  self.content, self.stamp = text, { stamp[1], stamp[2] }
+  if self["hearsay.changes"] then
+    self["hearsay.changes"]:report(text, old)
+  end
+  return true
 end
 
---- Writes a value, which replaces every value that this replica has seen.
+--- Writes a copy of a value, which replaces every value that this replica has seen.
 ---@param ... any the value: any JSON value, including json.null. It may be preceded by the name of
 ---  the writing replica
 function Register:set(...)
   local id, value = ...
-  if value == nil then
-    id, value = replica.arguments(self, select("#", ...), id)
+  if value == nil and replica.is_name_omitted(self, select("#", ...)) then
+    id, value = names.reserved(self), id
   end
   if type(id) ~= "string" or value == nil then
     error("lww_register.set: expected a replica's id, a string, and a value. After init, a node "
       .. "may leave out the id", 2)
   end
+  nesting.check(value)
   replica.note_change(self)
   local time = self.stamp and self.stamp[1] or 0
-  self:take(value, json.array({ time + 1, id }))
+  self:take(value, { math.max(time + 1, write_time()), id })
 end
 
---- Returns the value.
+--- Returns a copy of the value.
 ---@return any # nil if there is none
 function Register:value()
-  return self.content
+  return self.content and decode(self.content)
 end
 
 --- Returns the value with its stamp.
 ---@return table # `{value, stamp}`; empty if there is no value
 function Register:state()
-  return { value = self.content, stamp = self.stamp }
+  if not self.stamp then
+    return {}
+  end
+  return { value = decode(self.content), stamp = json.array({ self.stamp[1], self.stamp[2] }) }
 end
 
 --- Adopts the value in another replica's state, if its stamp is later.
@@ -111,9 +126,8 @@ end
 ---@param fn fun(value: any, old: any)
 function Register:on_change(fn)
   self["hearsay.changes"] = changes.listen(self["hearsay.changes"], fn, function(_, new, old)
-    return json.decode(new, false, true), old and (json.decode(old, false, true))
+    return decode(new), old and decode(old)
   end)
-  self[TEXT] = self.stamp and json.encode(self.content, true)
 end
 
 return lww_register

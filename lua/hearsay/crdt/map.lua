@@ -98,7 +98,7 @@ local json = require "hearsay.json"
 local malformed = require "hearsay.malformed"
 local map_delta = require "hearsay.crdt.map.delta"
 local map_store = require "hearsay.crdt.map.store"
-local replica = require "hearsay.crdt.replica"
+local names = require "hearsay.crdt.names"
 local slots = require "hearsay.crdt.map.slots"
 local sorted = require "hearsay.sorted"
 local take_options = require "hearsay.take_options"
@@ -209,14 +209,24 @@ local function time_to_live(method, options)
 end
 
 ---@param self hearsay.crdt.map.Map
+---@param name string
+---@return integer # how many events of this replica the map has applied
+local function count_of(self, name)
+  local life = self.store.lives[name]
+  return life and life.count or 0
+end
+
+---@param self hearsay.crdt.map.Map
 ---@param method string
 ---@return string
 local function writer(self, method)
   if not self._replica and not (self.node and rawget(self.node, "id")) then
     error(("map.%s: a node can change a map only after init, so use node.on_init. Outside a node, "
       .. "give map.new a replica"):format(method), 3)
+  elseif self._wall_clocks then -- peers know a replicated map by its name, so it must not change
+    return names.reserved(self)
   end
-  return self._replica or replica.life()
+  return self._replica or names.for_change(self, count_of, self.store.lives)
 end
 
 -- Raises if the key already holds a different kind of entry (value, counter or set). That need not

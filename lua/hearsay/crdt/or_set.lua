@@ -27,15 +27,17 @@ local changes = require "hearsay.crdt.changes"
 local expect = require "hearsay.internal.expect"
 local json = require "hearsay.json"
 local malformed = require "hearsay.malformed"
+local names = require "hearsay.crdt.names"
+local nesting = require "hearsay.nesting"
 local replica = require "hearsay.crdt.replica"
 local sorted = require "hearsay.sorted"
 local version_vector = require "hearsay.clock.version_vector"
 
----@alias hearsay.crdt.or_set.Entries table<string, { element: any, dots: table<string, integer> }>
+---@alias hearsay.crdt.or_set.Entries table<string, table<string, integer>>
 
 ---@class hearsay.crdt.or_set.ORSet
 ---@field seen hearsay.clock.version_vector.Vector
----@field entries hearsay.crdt.or_set.Entries by the JSON text of the element
+---@field entries hearsay.crdt.or_set.Entries the dots of each element, by its JSON text
 ---@field ["hearsay.changes"] hearsay.crdt.changes.Changes?
 local ORSet = { __name = "hearsay.or_set" }
 ORSet.__index = ORSet
@@ -58,31 +60,42 @@ local function text_of(element)
   return json.encode(element, true)
 end
 
---- Adds an element. If the set has it already, the add still wins over concurrent removes.
+---@param texts string[]
+---@return any[] # the values of these JSON texts, in new tables
+local function decode_all(texts)
+  return (json.decode("[" .. table.concat(texts, ",") .. "]", false, true))
+end
+
+--- Adds a copy of an element. If the set has it already, the add still wins over concurrent
+--- removes.
 ---@param ... any the element: any JSON value, where 1, 1.0 and "1" are different. It may be
----  preceded by the name of the writing replica. If that name is node.id, the replica name of the
----  node's current incarnation is used instead
+---  preceded by the name of the writing replica. If that name is node.id, the set's own replica
+---  name is used instead
 ---@return boolean? # whether it is new
 ---@return hearsay.errors.err? # abort if this replica's count of adds would overflow 64 bits
 function ORSet:add(...)
   local id, element = ...
-  if element == nil then
-    id, element = replica.arguments(self, select("#", ...), id)
+  if element == nil and replica.is_name_omitted(self, select("#", ...)) then
+    id, element = nil, id
+  elseif type(id) ~= "string" then
+    element = nil
   end
-  if type(id) ~= "string" or element == nil then
+  if element == nil then
     error("or_set.add: expected a replica's id, a string, and an element. After init, a node may "
       .. "leave out the id", 2)
   elseif replica.is_node_id(id) then
-    id = replica.life()
+    id = nil
   end
+  nesting.check(element)
   local text = text_of(element)
   replica.note_change(self)
+  id = id or names.for_change(self.seen, self.seen.get, self.seen.counts)
   local number, err = self.seen:advance(id)
   if not number then
     return nil, err
   end
   local is_new = self.entries[text] == nil
-  self.entries[text] = { element = element, dots = { [id] = number } } -- replaces the old dots
+  self.entries[text] = { [id] = number } -- replaces the old dots
   if self["hearsay.changes"] then
     self["hearsay.changes"]:note(text, true, not is_new)
     self["hearsay.changes"]:deliver()
@@ -118,27 +131,24 @@ function ORSet:has(element)
   return self.entries[text_of(element)] ~= nil
 end
 
---- Returns the elements, in the order of their JSON texts.
+--- Returns copies of the elements, in the order of their JSON texts.
 ---@return any[]
 function ORSet:value()
-  local list = json.array()
-  for i, text in ipairs(sorted.keys(self.entries)) do
-    list[i] = self.entries[text].element
-  end
-  return list
+  return decode_all(sorted.keys(self.entries))
 end
 
 --- Returns the set's state for `merge`: the elements, each with the ids of its adds (dots).
 ---@return table # `seen`, the state of a version vector, and `entries`, an array of
 ---   [element, {replica: number}]
 function ORSet:state()
-  local list = json.array()
-  for i, text in ipairs(sorted.keys(self.entries)) do
-    local entry, dots = self.entries[text], {}
-    for id, number in pairs(entry.dots) do
+  local texts = sorted.keys(self.entries)
+  local list = decode_all(texts)
+  for i, text in ipairs(texts) do
+    local dots = {}
+    for id, number in pairs(self.entries[text]) do
       dots[id] = number
     end
-    list[i] = json.array({ entry.element, dots })
+    list[i] = json.array({ list[i], dots })
   end
   return { seen = self.seen:state(), entries = list }
 end
@@ -173,7 +183,7 @@ local function read_entries(state)
     if not next(dots) or entries[text] then
       return malformed("or_set", "each element once, with at least one dot", entry)
     end
-    entries[text] = { element = element, dots = dots }
+    entries[text] = dots
   end
   return entries
 end
@@ -203,9 +213,8 @@ function ORSet:merge(state)
     return nil, err
   end
   local ours, merged, is_removed = self.entries, {}, false
-  local function take(text, element)
-    local old = ours[text] and ours[text].dots or NO_DOTS
-    local new = theirs[text] and theirs[text].dots or NO_DOTS
+  local function take(text)
+    local old, new = ours[text] or NO_DOTS, theirs[text] or NO_DOTS
     local dots = {}
     keep(old, new, state.seen, dots)
     keep(new, old, self.seen.counts, dots)
@@ -213,15 +222,15 @@ function ORSet:merge(state)
       is_removed = is_removed or dots[id] ~= number
     end
     if next(dots) then
-      merged[text] = { element = element, dots = dots }
+      merged[text] = dots
     end
   end
-  for text, entry in pairs(ours) do
-    take(text, entry.element)
+  for text in pairs(ours) do
+    take(text)
   end
-  for text, entry in pairs(theirs) do
+  for text in pairs(theirs) do
     if not ours[text] then
-      take(text, entry.element)
+      take(text)
     end
   end
   self.entries = merged

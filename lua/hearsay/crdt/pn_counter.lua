@@ -13,6 +13,7 @@ local errors = require "hearsay.errors"
 local expect = require "hearsay.internal.expect"
 local g_counter = require "hearsay.crdt.g_counter"
 local malformed = require "hearsay.malformed"
+local names = require "hearsay.crdt.names"
 local replica = require "hearsay.crdt.replica"
 
 local PNCounter = { __name = "hearsay.pn_counter" }
@@ -31,6 +32,11 @@ function pn_counter.new(...)
   return setmetatable({ plus = g_counter.new(), minus = g_counter.new() }, PNCounter)
 end
 
+-- The sum may wrap around, which does no harm, since it is only tested for equality.
+local function count_of(self, id)
+  return (self.plus.vector.counts[id] or 0) + (self.minus.vector.counts[id] or 0)
+end
+
 --- Counts up or down.
 -- @param ... the delta, an integer. The name of a replica may come first; see
 --   hearsay.crdt.g_counter
@@ -40,10 +46,10 @@ end
 --   is changed
 function PNCounter:add(...)
   local id, delta = ...
-  if delta == nil then
-    id, delta = replica.arguments(self, select("#", ...), id)
-  end
-  if id ~= checked_id then
+  if delta == nil and replica.is_name_omitted(self, select("#", ...)) then
+    id, delta = names.for_change(self, count_of, self.plus.vector.counts,
+      self.minus.vector.counts), id
+  elseif id ~= checked_id then
     checked_id = id
     replica.check_name("pn_counter.add", id,
       "only a delta, since counts under node.id can be lost after a restart")
@@ -54,6 +60,9 @@ function PNCounter:add(...)
   replica.note_change(self)
   local old = self[CHANGES] and self:value()
   local part = delta < 0 and self.minus or self.plus
+  if math.type(delta) == "integer" then
+    names.note_count(self, id, count_of(self, id) + math.abs(delta))
+  end
   local change, err = part["hearsay.add"](part, id, math.abs(delta))
   if not change then
     return nil, err

@@ -2,7 +2,8 @@
 ---
 --- A restarted node has forgotten the numbers that it issued, but its peers still remember them. So
 --- each incarnation of a node, from one start to the next, is a separate replica with its own name.
---- The code calls an incarnation a `life`.
+--- The code calls an incarnation a `life`. hearsay.crdt.names derives the names of the node's
+--- objects from that name.
 
 local intake = require "hearsay.internal.intake"
 
@@ -56,15 +57,10 @@ function replica.note_change(object)
   end
 end
 
---- Returns `name` if the script gave one. Otherwise returns this incarnation's name, or nil before
---- init.
----@param name any
----@return any
-function replica.or_life(name)
-  if name == nil then
-    return life or node_id() and replica.life()
-  end
-  return name
+--- Whether the code runs in a node that has had its init. Only then can the library choose names.
+---@return boolean
+function replica.is_in_node()
+  return life ~= nil or node_id() ~= nil
 end
 
 --- Whether `name` is this node's id, which all its incarnations share.
@@ -74,20 +70,13 @@ function replica.is_node_id(name)
   return name ~= nil and name == node_id()
 end
 
---- Interprets the arguments of a method such as `set:add([name,] value)`, when its second argument
---- is nil. After init, a node may omit the replica name, so a single argument is the value, and the
---- name is that of this incarnation. In all other cases the first argument is the name, and the
---- value is nil.
+--- Whether a call of a method such as `set:add([name,] value)` has left out the replica name, so
+--- that its single argument is the value. A node may do that after init.
 ---@param object any the method's `self`
 ---@param count integer the number of arguments, without `self`
----@param first any
----@return any name
----@return any value
-function replica.arguments(object, count, first)
-  if count == 1 and type(object) == "table" and (life or node_id()) then
-    return life or replica.life(), first
-  end
-  return first, nil
+---@return boolean
+function replica.is_name_omitted(object, count)
+  return count == 1 and type(object) == "table" and (life ~= nil or node_id() ~= nil)
 end
 
 --- Warns if a script uses node.id as its replica name without storing its state. Such a script

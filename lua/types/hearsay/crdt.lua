@@ -18,14 +18,20 @@
 ---  - `merge(state)` adds the state of another replica, and returns whether that changed anything.
 ---    It returns nil and a malformed_request error if the state has the wrong form
 ---
----A change is made by a *replica*. The library gives a node a new replica name at each start, such
----as "n1@5c1e07a9b2d4", so a restart loses nothing that another node has heard of. Each replica
----that changed an object leaves its name and one number in the state. Except in a map, you may pass
----a replica name yourself, as the first argument. Such a name must be new after a restart, unless
----hearsay.durable stores the object.
+---An object keeps copies of the values and states that it gets, and returns copies. So you may
+---change or reuse any of these tables afterwards.
 ---
----All objects of a node have the same name. So a merge of two that it has changed separately loses
----changes. If you replace an object by a new one, merge the old state into it before you change it.
+---A change is made by a *replica*. Each object is its own replica, with a name such as
+---"n1@5c1e07a9b2d4" that is new at each start of the node. So a restart loses nothing that another
+---node has heard of, and two objects of one node can be merged. Except in a map, you may pass a
+---replica name yourself, as the first argument. No other object may use such a name, and it must be
+---new after a restart, unless hearsay.durable stores the object.
+---
+---Each replica that changed a counter, an or_set or a map leaves its name and one number in the
+---state. A new object that has merged all changes of an earlier object of this node continues that
+---object's name, so loading a state, changing it and storing it again does not make it grow. But an
+---object that was changed while still empty adds its name to each state that merges it. So call
+---`total:add(n)` for each request, instead of merging a new counter into `total`.
 ---
 ---`on_change(fn)` calls a function after each change of the value, by this node or another. A merge
 ---or a write that leaves the value as it was calls nothing, and one merge may bring several changes

@@ -13,10 +13,10 @@
 ---hearsay.clock.lamport. Units can be merged in any order and any number of times: nodes that have
 ---merged the same ones have the same values. `merge` does not wait, so nobody reads half a unit.
 ---
----Each start of a node stamps its writes with a new name. Otherwise a node that has lost its memory
----could give two writes the same stamp, and nodes would keep different ones. Its Lamport clock,
----the field `clock`, starts at 0. So an older write may beat a new one until the node has heard
----from the others. challenges/txn_6b.lua prevents that: it sets the clock from the wall clock.
+---Each object stamps its writes with its own name, which is new at each start of the node. Before a
+---write, it moves its Lamport clock, the field `clock`, up to the wall clock. So of two writes that
+---have not seen each other, also across a restart, the later one by the writers' wall clocks wins.
+---The object keeps copies of the values, and returns copies.
 ---@class hearsay.registers
 local registers = {}
 

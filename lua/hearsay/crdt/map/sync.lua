@@ -56,9 +56,9 @@ local map_peers = require "hearsay.crdt.map.peers"
 local map_receiver = require "hearsay.crdt.map.receiver"
 local map_sender = require "hearsay.crdt.map.sender"
 local map_transfers = require "hearsay.crdt.map.transfers"
+local names = require "hearsay.crdt.names"
 local node = require "hearsay"
 local own = require "hearsay.internal.own"
-local replica = require "hearsay.crdt.replica"
 local retirement = require "hearsay.crdt.map.retirement"
 
 local RETIREMENT_PERIOD = 1 -- seconds
@@ -72,7 +72,7 @@ local map_sync = {}
 ---@param self hearsay.crdt.map.peers.Sync
 local function retire(self)
   map_peers.catch_up(self)
-  if self.retirement:step(replica.life()) then
+  if self.retirement:step(names.reserved(self.map)) then
     for _, peer in ipairs(self.peers) do
       map_peers.renew_token(self, peer)
       for name in pairs(peer.has or {}) do

@@ -5,6 +5,7 @@
 local intake = require "hearsay.internal.intake"
 local map_delta = require "hearsay.crdt.map.delta"
 local map_store = require "hearsay.crdt.map.store"
+local names = require "hearsay.crdt.names"
 local slots = require "hearsay.crdt.map.slots"
 
 local VALUE = map_store.VALUE
@@ -134,6 +135,7 @@ local function change(self, name, key, old, write)
   end
   if to > from then
     intake.note_effect()
+    names.note_count(self, name, to)
     if self.disk and self.disk.unsynced then
       self.disk.unsynced:note_change(key)
     end

@@ -47,7 +47,7 @@ function hybrid.compare(a, b) end
 local a_hybrid = {}
 
 ---Returns a stamp for an event of this node, such as sending a message.
----@param id? string defaults to a name that is unique to this incarnation of the node
+---@param id? string defaults to a name that is unique to this clock and this start of the node
 ---@return table # the array [microseconds, counter, id]
 function a_hybrid:stamp(id) end
 

@@ -12,9 +12,8 @@
 ---If one event could have caused another, its stamp is smaller. The reverse does not hold: either
 ---of two concurrent events may have the smaller stamp. Version vectors can detect concurrency.
 ---
----A stamp is [time, id]. No node uses a time twice, so all stamps differ. A restarted node has
----forgotten its time, so by default the id is new at each start. All nodes order two stamps
----alike.
+---A stamp is [time, id]. No clock uses a time twice, and by default each clock has its own id,
+---which is new at each start of the node. So all stamps differ. All nodes order two stamps alike.
 ---
 ---Source: L. Lamport, Time, Clocks, and the Ordering of Events in a Distributed System, CACM 21(7),
 ---1978. All calls are O(1).
@@ -50,7 +49,7 @@ local a_lamport = {}
 function a_lamport:tick() end
 
 ---Counts an event of this node, and returns its stamp.
----@param id? string by default a name that is new at each start of the node
+---@param id? string by default this clock's own name, which is new at each start of the node
 ---@return table # the array [time, id]
 function a_lamport:stamp(id) end
 

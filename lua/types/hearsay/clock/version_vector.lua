@@ -45,7 +45,7 @@ local a_vector = {}
 function a_vector:get(id) end
 
 ---Increases the count of a replica. Only that replica itself may do so.
----@param id? string the replica's name. The default is unique to this incarnation of the node, because a restarted node has forgotten its earlier count
+---@param id? string the replica's name. By default each vector is its own replica, and is named as the objects of hearsay.crdt are
 ---@param by? integer (default 1) the amount to add, which must not be negative
 ---@return integer? # the new count; nil on an error, which changes nothing
 ---@return hearsay.errors.err? # abort if the count would not fit 64 bits

@@ -8,11 +8,15 @@
 ---    name:set("Ada")
 ---    name:value()                 -- "Ada"
 ---
----Each write gets a Lamport stamp, [time, replica], that is greater than the stamp of the value it
----replaces. Replicas keep the value with the greatest stamp. So one of two concurrent writes is
----lost, and all replicas lose the same one; use an or_set if both matter. A node that restarts
----without a disk has no value until a peer's state arrives, so an older value may win over a write
----that it makes before then. All calls are O(1).
+---Each write gets a stamp, [time, replica], and replicas keep the value with the greatest stamp.
+---The time comes from the node's wall clock, and always exceeds the time of the value that the
+---write replaces. So a write wins over every write that its replica has seen. Between writes that
+---have not seen each other, also across a restart, the later one by the writers' wall clocks wins.
+---The other write is lost; use an or_set if both matter. Before init and in plain Lua, the time
+---only counts the writes.
+---
+---A default that a node writes when it starts would be the latest write. Apply a default when you
+---read instead, as in `name:value() or "nobody"`. The cost of a call grows only with the value.
 ---@class hearsay.crdt.lww_register
 local lww_register = {}
 
@@ -24,11 +28,11 @@ function lww_register.new(...) end
 ---@class hearsay.crdt.lww_register.Register
 local a_register = {}
 
----Writes a value, which replaces every value that this replica has seen.
+---Writes a copy of a value, which replaces every value that this replica has seen.
 ---@param ... any the value: any JSON value, including json.null. It may be preceded by the name of the writing replica
 function a_register:set(...) end
 
----Returns the value.
+---Returns a copy of the value.
 ---@return any # nil if there is none
 function a_register:value() end
 

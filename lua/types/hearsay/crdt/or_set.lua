@@ -35,8 +35,9 @@ function or_set.new(...) end
 ---@class hearsay.crdt.or_set.ORSet
 local a_or_set = {}
 
----Adds an element. If the set has it already, the add still wins over concurrent removes.
----@param ... any the element: any JSON value, where 1, 1.0 and "1" are different. It may be preceded by the name of the writing replica. If that name is node.id, the replica name of the node's current incarnation is used instead
+---Adds a copy of an element. If the set has it already, the add still wins over concurrent
+---removes.
+---@param ... any the element: any JSON value, where 1, 1.0 and "1" are different. It may be preceded by the name of the writing replica. If that name is node.id, the set's own replica name is used instead
 ---@return boolean? # whether it is new
 ---@return hearsay.errors.err? # abort if this replica's count of adds would overflow 64 bits
 function a_or_set:add(...) end
@@ -51,7 +52,7 @@ function a_or_set:remove(element) end
 ---@return boolean
 function a_or_set:has(element) end
 
----Returns the elements, in the order of their JSON texts.
+---Returns copies of the elements, in the order of their JSON texts.
 ---@return any[]
 function a_or_set:value() end
 

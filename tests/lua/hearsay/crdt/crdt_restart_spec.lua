@@ -20,19 +20,14 @@ node.on("size", function()
 end)
 ]]
 
--- Two kinds of register, which get a default at each start. The test carries their states.
-local DEFAULTS = [[
+-- Two kinds of register, which are written together. The test carries their states.
+local REGISTERS = [[
 local node = require "hearsay"
 local one, many = require("hearsay.crdt.lww_register").new(), require("hearsay.registers").new()
 local function set(value)
   one:set(value)
   many:write({ { "key", value } })
 end
-node.on_init(function() set("default") end)
-node.on("default", function()
-  set("default")
-  return { type = "default_ok" }
-end)
 node.on("set", function(msg)
   set(msg.body.value)
   return { type = "set_ok", states = { one:state(), many:all() } }
@@ -61,19 +56,30 @@ describe("after a restart,", function()
     end
   end
 
-  it("a register's default loses to earlier writes, also if a handler sets it", function()
-    local nodes = testing.start(sh:write("node.lua", DEFAULTS), { nodes = 3 })
-    assert(nodes:ask("n0", { type = "set", value = "older" }))
-    local states = nodes:ask("n0", { type = "set", value = "old" }).states
-    nodes:run(1)
-    nodes:restart({ "n1", "n2" })
-    assert.same({ "old", "old" }, nodes:ask("n1", { type = "merge", states = states }).values)
-    assert(nodes:ask("n2", { type = "default" }))
-    assert.same({ "old", "old" }, nodes:ask("n2", { type = "merge", states = states }).values)
+  it("a register's new write wins over earlier writes that it has not seen", function()
+    local nodes = testing.start(sh:write("node.lua", REGISTERS), { nodes = 3 })
+    assert(nodes:ask("n2", { type = "set", value = "older" }))
+    local states = nodes:ask("n2", { type = "set", value = "old" }).states
+    nodes:run(0.3)
+    nodes:restart("n2")
+    for _, id in ipairs({ "n0", "n2" }) do
+      assert(nodes:ask(id, { type = "set", value = "new" }))
+      assert.same({ "new", "new" }, nodes:ask(id, { type = "merge", states = states }).values)
+    end
+  end)
+
+  it("a register's write wins over one that it has seen, although its clock is behind", function()
+    local nodes = testing.start(sh:write("node.lua", REGISTERS), { nodes = 2 })
+    nodes.world:skew("n0", -3600)
+    nodes:restart("n0")
+    local states = nodes:ask("n1", { type = "set", value = "old" }).states
+    assert(nodes:ask("n0", { type = "merge", states = states }))
+    states = nodes:ask("n0", { type = "set", value = "new" }).states
+    assert.same({ "new", "new" }, nodes:ask("n1", { type = "merge", states = states }).values)
   end)
 
   it("a register takes a state that cjson has encoded", function()
-    local nodes = testing.start(sh:write("node.lua", DEFAULTS), { nodes = 1 })
+    local nodes = testing.start(sh:write("node.lua", REGISTERS), { nodes = 1 })
     local text = require("cjson").encode(nodes:ask("n0", { type = "set", value = "old" }).states)
     nodes:restart("n0")
     local states = require("hearsay.json").decode(text)

@@ -1,4 +1,4 @@
--- Gives a register a default at each start. A client's value outlasts a restart.
+-- Shows a default while a register is empty. A client's value outlasts a restart.
 --: nodes 3
 --: run 3
 --: n1 set {"value":"dark"}
@@ -13,9 +13,8 @@ local node = require "hearsay"
 local theme = require("hearsay.crdt.lww_register").new()
 gossip.start(theme)
 
-node.on_init(function() theme:set("light") end)
 node.on("set", function(msg)
   theme:set(msg.body.value)
   return { type = "set_ok" }
 end)
-node.on("show", function() return { type = "show_ok", theme = theme:value() } end)
+node.on("show", function() return { type = "show_ok", theme = theme:value() or "light" } end)

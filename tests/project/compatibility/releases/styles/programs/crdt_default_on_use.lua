@@ -1,4 +1,4 @@
--- Gives an empty register a default on first use. A client's value outlasts a restart.
+-- Merges a default into an empty register on first use. A client's value outlasts a restart.
 --: nodes 3
 --: run 3
 --: n1 touch
@@ -16,7 +16,7 @@ local theme = require("hearsay.crdt.lww_register").new()
 gossip.start(theme)
 
 node.on("touch", function()
-  if theme:value() == nil then theme:set("light") end
+  if theme:value() == nil then theme:merge({ value = "light", stamp = { 0, "" } }) end
   return { type = "touch_ok" }
 end)
 node.on("set", function(msg)

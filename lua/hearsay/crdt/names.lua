@@ -1,0 +1,137 @@
+--- Chooses the replica name under which an object counts its own changes.
+---
+--- Two objects that count separately under one name lose changes when they merge. So the first name
+--- that a node gives out is that of its incarnation, such as "n1@5c1e07a9b2d4", and the later ones
+--- add a serial number, as in "n1@5c1e07a9b2d4.2". An object gets its name at its first change.
+---
+--- A name stays in a state for good. A script that loads a stored state into a new object, changes
+--- it and stores it again must not add a name each time. So the node remembers the latest count of
+--- each name, and the rule is: *an object may count under a name only if it has that name's latest
+--- count*. The changes under one name then form a single sequence, whichever objects made them.
+---
+--- If a copy has continued an object's name, the object takes a *reserved* name at its next change.
+--- No other object may continue a reserved name, so further copies do not make the object grow.
+
+local replica = require "hearsay.crdt.replica"
+
+-- The node remembers the counts of this many of its newest names, which takes 4 MiB at most. Nobody
+-- may continue an older name.
+local REMEMBERED = 1 << 18
+
+---@class hearsay.crdt.names.Claim
+---@field name string
+---@field serial? integer nil if the name is reserved
+
+--- Returns how much of the work under a name an object has. The number grows with each change.
+---@alias hearsay.crdt.names.CountOf fun(object: table, name: string): integer
+
+local names = {}
+
+local last_serial = 0
+
+--- A ring with the latest count of each remembered name, or false for a reserved name.
+---@type (integer|false)[]
+local latest_counts = {}
+
+---@type table<table, hearsay.crdt.names.Claim?>
+local claims = setmetatable({}, { __mode = "k" })
+
+---@param serial integer
+---@return integer # the index in `latest_counts`
+local function slot_of(serial)
+  return (serial - 1) % REMEMBERED + 1
+end
+
+---@param serial integer?
+---@param count integer
+---@return boolean
+local function is_latest(serial, count)
+  return serial ~= nil and last_serial - serial < REMEMBERED
+    and latest_counts[slot_of(serial)] == count
+end
+
+---@param count integer|false
+---@return string # a name that has never been used, whose serial number is then `last_serial`
+local function new_name(count)
+  local serial = last_serial + 1
+  last_serial, latest_counts[slot_of(serial)] = serial, count
+  return serial == 1 and replica.life() or replica.life() .. "." .. serial
+end
+
+---@param name string
+---@return integer? # nil unless this incarnation has given out the name
+local function serial_of(name)
+  local life = replica.life()
+  if name == life then
+    return 1
+  elseif name:sub(1, #life) == life then
+    return math.tointeger(tonumber(name:match("^%.(%d+)$", #life + 1)))
+  end
+end
+
+-- Returns the oldest name that the object may continue, or else a new name.
+---@param object table
+---@param count_of hearsay.crdt.names.CountOf
+---@param ... table<string, any>
+---@return hearsay.crdt.names.Claim
+local function first_claim(object, count_of, ...)
+  local oldest
+  for _, by_name in ipairs({ ... }) do
+    for name in pairs(by_name) do
+      local serial = serial_of(name)
+      if is_latest(serial, count_of(object, name)) and (not oldest or serial < oldest.serial) then
+        oldest = { name = name, serial = serial }
+      end
+    end
+  end
+  if oldest then
+    return oldest
+  end
+  local name = new_name(0)
+  return { name = name, serial = last_serial }
+end
+
+--- Returns a name that belongs to this object alone, and is the same in all further calls. Call it
+--- only after init.
+---@param object table
+---@return string
+function names.reserved(object)
+  local claim = claims[object]
+  if not claim or claim.serial then
+    claim = { name = new_name(false) }
+    claims[object] = claim
+  end
+  return claim.name
+end
+
+--- Returns the name for an object's next change. Call it only after init, and then call
+--- `note_count` before you make the change.
+---@param object table
+---@param count_of hearsay.crdt.names.CountOf
+---@param ... table<string, any> tables whose keys are the names in the object's state
+---@return string
+function names.for_change(object, count_of, ...)
+  local claim = claims[object]
+  if not claim then
+    claim = first_claim(object, count_of, ...)
+    claims[object] = claim
+  elseif claim.serial and not is_latest(claim.serial, count_of(object, claim.name)) then
+    return names.reserved(object)
+  end
+  return claim.name
+end
+
+--- Records the count that an object is about to reach under a name. If an error then prevents the
+--- change, no object has that count, so the name is merely not used again. This does nothing for a
+--- name that the script has chosen.
+---@param object table
+---@param name string
+---@param count integer
+function names.note_count(object, name, count)
+  local claim = claims[object]
+  if claim and claim.serial and claim.name == name then
+    latest_counts[slot_of(claim.serial)] = count
+  end
+end
+
+return names
