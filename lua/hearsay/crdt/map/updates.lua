@@ -76,6 +76,7 @@ end
 ---@param pending hearsay.crdt.map.Pending
 local function resume(self, pending)
   if pending.life and pending.size == pending.life.size then -- the change had no effect yet
+    names.note_count(self, pending.life.name, pending.life.count)
     self.pending = nil
     return
   elseif pending.life then
