@@ -45,6 +45,8 @@ local own = require "hearsay.internal.own"
 ---@field repair? hearsay.gossip.Repair
 ---@field ["hearsay.inbox"] hearsay.gossip.Inbox
 ---@field ["hearsay.delivery"] "paced"|"unpaced"
+---@field ["hearsay.doubt"]? number set while `theirs` may be an earlier session of the peer. An ack
+---   with this stamp or a later one ends the doubt
 ---@field told integer the version of the peer's set that we last acknowledged in a policy message
 ---@field answered integer the highest version of our set that the peer has acknowledged in a policy
 ---   message, as opposed to a `link_ack`

@@ -75,6 +75,8 @@
 ---4. Of a message for an earlier session of this node, only the values count: not its ack, and not
 ---   its versions.
 ---5. When the peer has a new session, the link begins again at version 0, and its repair stops.
+---   A late message from an earlier session looks the same. So the link then greets the peer, until
+---   the peer acks a message that was sent after the change.
 ---6. If an attempt fails or is stopped, the next one takes over its unconfirmed values.
 ---7. A part and its ack count only for the attempt whose number they carry.
 ---8. A new value never waits for a repair.
@@ -122,10 +124,14 @@ function link.is_time_to_greet() end
 ---@class hearsay.gossip.link.Link
 local a_link = {}
 
----Makes messages due until the other node has sent one, also if there are no values. So the other
+---Makes messages due until the other node has answered, also if there are no values. So the other
 ---node notices that this one was restarted. They are not due before `node.all_started()`.
 ---@param again? boolean also greet a node that has sent something before
 function a_link:greet(again) end
+
+---Makes messages due until the other node's policy has answered, also if there are no values.
+---`silence` counts from now, unless it is counting already.
+function a_link:expect_answer() end
 
 ---Sends the values that the other node was not sent yet, and confirms what has arrived.
 ---@param kind string type of the message

@@ -17,6 +17,7 @@
 ---    plum_repair   carries the values that a graft asked for (hearsay.internal.transfer)
 ---
 ---Invariant: pruning never affects announcements. So a broken tree delays values, but loses none.
+---A node even announces a value to its sender, which may have restarted since it sent the value.
 ---
 ---Cost, with e links among n nodes: n-1 messages per value, along the fastest paths. Until a root's
 ---tree has formed, each of its values costs 2e - (n - 1) messages, plus the prunes. There are up to
