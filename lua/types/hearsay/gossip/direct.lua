@@ -13,6 +13,10 @@
 ---them out. That takes a few messages a node, in place of n-1. If a receipt is lost, the sender
 ---asks, and gets its confirmation directly.
 ---
+---A node may restart when only some nodes have its value. So after 15 s without a new value, each
+---node compares its values with the next node's, for six messages. A node that gets a value
+---in this way compares its values with all others.
+---
 ---Survives loss, partitions and restarts: a value arrives within `retry` and a hop after they end.
 ---Nodes pass on the values of others only in a repair. So two nodes that cannot reach each other
 ---share nothing even if a third one reaches both, and some nodes lack a value while its node is

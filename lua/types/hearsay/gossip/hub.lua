@@ -30,22 +30,26 @@
 ---4. A link repeats a value until the peer confirms it. An up that misses its tick delays its
 ---   values, but does not lose them.
 ---
----The round comes first. It uses four parts, from lua/hearsay/gossip/hub:
+---The round comes first. It uses five parts, from lua/hearsay/gossip/hub:
 ---
 ---- `timing` estimates the delay, so that an up arrives just before the tick.
 ---- `hurry` shortens the window while nodes are late or messages get lost.
 ---- `failover` starts with the first node as the hub, and turns to the next if that is unreachable.
+---- `watch` lets a leaf check on a quiet hub, until all nodes have the leaf's values.
 ---- `setup` has the options and the state, and sends plain batches on a graph that is no star.
 ---
----Cost: at most 2(n-1) messages a window, however many values there are, and none when nothing is
----new; `hurry` times as many while nodes are late or messages get lost. Retries and probes come on
----top. A value reaches every node within the window and two hops, plus any delay on its way. Under
+---Cost: at most 2(n-1) messages a window, however many values there are; `hurry` times as many
+---while nodes are late or messages get lost. Retries and probes come on top. After 15 s or ten
+---windows without a value, whichever is longer, each leaf checks on the hub, which takes three to
+---five messages. If all nodes have all values by then, no further message follows.
+---
+---A value reaches every node within the window and two hops, plus any delay on its way. Under
 ---steady load, a lost message adds a window and a round trip. If no message follows it, the probe
 ---comes after `retry` seconds at the earliest, and after four windows if the leaf may be lazy.
 ---
----Survives loss, partitions, pauses and restarts. Idle leaves do not notice that their hub is gone,
----so the next value takes twice the timeout and a few windows longer. If a node cannot hear any
----earlier node while later nodes can, it gets their values only when the links heal.
+---Survives loss, partitions, pauses, restarts, and nodes that stay down. If the hub dies in an idle
+---cluster, the next value takes twice the timeout and a few windows longer. If a node cannot hear
+---any earlier node while later nodes can, it gets their values only when the links heal.
 ---@class hearsay.gossip.hub
 local hub = {}
 

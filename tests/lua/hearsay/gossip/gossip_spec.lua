@@ -9,14 +9,18 @@ local N, HOP = 9, 0.1
 
 -- Upper bounds: `seconds` and `messages` for a single value; `load`, messages a value under load;
 -- `idle`, messages a second without values; `heals`, seconds to recover from a fault. A policy
--- without `heals` survives no faults. `seeds`: runs of each fault, by default 3.
+-- without `heals` survives no faults. `seeds`: runs of each fault, by default 3. `closing`: the
+-- messages with which all nodes check, once after a pause, that no value is stranded.
 local POLICIES = {
   { "flood", graph = "grid", seconds = 4 * HOP, messages = 2 * 12 - 8, load = 16 },
   { "push", graph = "grid", seconds = 4 * HOP, messages = 48, load = 5, heals = 4 },
-  { "hub window=0.3", seconds = 0.32 + 2 * HOP, messages = 16, load = 1.1, heals = 8 },
-  { "hub window=1.5", seconds = 1.52 + 2 * HOP, messages = 16, load = 0.25, heals = 20 },
-  { "direct", seconds = HOP, messages = 16, load = 8.1, heals = 3 },
-  { "direct window=0.2", seconds = 0.2 + HOP, messages = 16, load = 3.9, heals = 3 },
+  { "hub window=0.3", seconds = 0.32 + 2 * HOP, messages = 16, load = 1.1, heals = 8,
+    closing = 3 * (N - 1) },
+  { "hub window=1.5", seconds = 1.52 + 2 * HOP, messages = 16, load = 0.25, heals = 20,
+    closing = 5 * (N - 1) }, -- a leaf may ask twice before the next round
+  { "direct", seconds = HOP, messages = 16, load = 8.1, heals = 3, closing = 6 * N },
+  { "direct window=0.2", seconds = 0.2 + HOP, messages = 16, load = 3.9, heals = 3,
+    closing = 6 * N },
   { "anti_entropy window=0.3", seconds = 2, messages = 400, load = 2, heals = 10, idle = N / 0.3 },
   { "batch window=0.3", graph = "grid", seconds = 4 * (0.33 + HOP), messages = 48, load = 1.7,
     heals = 5, seeds = 1 },
@@ -102,6 +106,11 @@ for _, policy in ipairs(POLICIES) do
           g:settle(policy.heals)
           g:run(10)
           g:sent()
+          if policy.closing then
+            g:run(20)
+            local messages = #g:sent()
+            assert(messages <= policy.closing, messages)
+          end
           g:run(20)
           local idle = 20 * (policy.idle or 0)
           assert.near(idle, #g:sent(), 0.2 * idle)
