@@ -14,6 +14,10 @@
 --
 -- Invariant: a node floods a value to its mesh at most once, when it first sees the value's id.
 --
+-- A node whose mesh is too small grafts neighbours that have not pruned it. If too few are left, as
+-- for a leaf of a star, it *pins* links to the others. Neither end prunes a pinned link, even if
+-- its mesh then exceeds `high`. So the meshes settle on any graph.
+--
 -- Cost: a node gets about `degree` copies of each value, one from each member of its mesh. It sends
 -- `lazy` announcements per heartbeat while there are recent values. The first heartbeat builds the
 -- mesh, so give a run two heartbeats of `--warm-up`.
@@ -24,7 +28,7 @@
 --
 -- Source: the specification of libp2p's GossipSub v1.0, whose sizes are the defaults. To keep it
 -- simple, there is one topic, to which all nodes subscribe, and ids are never forgotten. Peers have
--- no scores.
+-- no scores. Pinned links are our addition.
 -- @module hearsay.gossip.gossipsub
 
 local copies = require "hearsay.internal.copies"
@@ -32,6 +36,7 @@ local flow = require "hearsay.flow"
 local gossip = require "hearsay.gossip"
 local json = require "hearsay.json"
 local link = require "hearsay.gossip.link"
+local lists = require "hearsay.internal.lists"
 local nesting = require "hearsay.nesting"
 local node = require "hearsay"
 local own = require "hearsay.internal.own"
@@ -67,6 +72,8 @@ local OPTIONS = {
 ---@field values table
 ---@field neighbours string[]?
 ---@field mesh string[]
+---@field has_pruned table<string, true?> the neighbours that have dropped this node from their mesh
+---@field is_pinned table<string, true?> the members of the mesh that are never pruned
 ---@field options hearsay.gossip.gossipsub.start.options
 ---@field ids table the ids of all values that this node has seen
 ---@field cache table<string, any> recent values by id
@@ -93,11 +100,12 @@ end
 -- Returns up to `count` random neighbours that are not in the mesh.
 ---@param self hearsay.gossip.gossipsub.Mesh
 ---@param count number
+---@param is_excluded? table<string, true?>
 ---@return string[]
-local function outsiders(self, count)
+local function outsiders(self, count, is_excluded)
   local rest, chosen = {}, {}
   for _, id in ipairs(self.neighbours or node.peers) do
-    if not place_in(self.mesh, id) then
+    if not place_in(self.mesh, id) and not (is_excluded and is_excluded[id]) then
       rest[#rest + 1] = id
     end
   end
@@ -140,17 +148,34 @@ local function admit(self, id)
 end
 
 ---@param self hearsay.gossip.gossipsub.Mesh
+local function grow_mesh(self)
+  for _, id in ipairs(outsiders(self, self.options.degree - #self.mesh, self.has_pruned)) do
+    node.send(id, { type = own.types.mesh_graft })
+    admit(self, id)
+  end
+  for _, id in ipairs(outsiders(self, self.options.low - #self.mesh)) do
+    self.is_pinned[id] = true
+    node.send(id, { type = own.types.mesh_graft, pin = true })
+    admit(self, id)
+  end
+end
+
+---@param self hearsay.gossip.gossipsub.Mesh
+local function shrink_mesh(self)
+  local loose = lists.filter(self.mesh, function(id) return not self.is_pinned[id] end)
+  while loose[1] and #self.mesh > self.options.degree do
+    local id = table.remove(loose, node.random(#loose))
+    table.remove(self.mesh, place_in(self.mesh, id))
+    node.send(id, { type = own.types.mesh_prune })
+  end
+end
+
+---@param self hearsay.gossip.gossipsub.Mesh
 local function resize_mesh(self)
-  local mesh, options = self.mesh, self.options
-  if #mesh < options.low then
-    for _, id in ipairs(outsiders(self, options.degree - #mesh)) do
-      node.send(id, { type = own.types.mesh_graft })
-      admit(self, id)
-    end
-  elseif #mesh > options.high then
-    while #mesh > options.degree do
-      node.send(table.remove(mesh, node.random(#mesh)), { type = own.types.mesh_prune })
-    end
+  if #self.mesh < self.options.low then
+    grow_mesh(self)
+  elseif #self.mesh > self.options.high then
+    shrink_mesh(self)
   end
 end
 
@@ -195,12 +220,16 @@ local function handle(self)
   own.on("mesh_value", { id = "string", value = "any" }, function(msg)
     take(self, msg.body.id, msg.body.value, msg.src)
   end)
-  own.on("mesh_graft", {}, function(msg)
+  own.on("mesh_graft", { pin = "boolean?" }, function(msg)
+    self.is_pinned[msg.src] = msg.body.pin or nil
     if not place_in(self.mesh, msg.src) then
       admit(self, msg.src)
     end
   end)
-  own.on("mesh_prune", {}, function(msg) self:change(msg.src, false) end)
+  own.on("mesh_prune", {}, function(msg)
+    self:change(msg.src, false)
+    self.has_pruned[msg.src] = true
+  end)
   own.on("mesh_ihave", { ids = "array" }, function(msg)
     local wanted = json.array()
     for _, id in ipairs(msg.body.ids) do
@@ -231,7 +260,7 @@ function gossipsub.start(options)
     error("gossip.start: degree must be from low to high", 2)
   end
   local self = setmetatable({ options = taken, values = seen.new(), ids = seen.new(), mesh = {},
-    cache = {}, history = { {} }, count = 0 }, Mesh)
+    has_pruned = {}, is_pinned = {}, cache = {}, history = { {} }, count = 0 }, Mesh)
   handle(self)
   node.on_init(function()
     gossip.every(taken.heartbeat, JITTER, function()
@@ -249,6 +278,7 @@ function Mesh:change(id, is_up)
   local place = not is_up and place_in(self.mesh, id)
   if place then
     table.remove(self.mesh, place)
+    self.is_pinned[id] = nil
   end
 end
 

@@ -17,6 +17,10 @@
 ---
 ---Invariant: a node floods a value to its mesh at most once, when it first sees the value's id.
 ---
+---A node whose mesh is too small grafts neighbours that have not pruned it. If too few are left, as
+---for a leaf of a star, it *pins* links to the others. Neither end prunes a pinned link, even if
+---its mesh then exceeds `high`. So the meshes settle on any graph.
+---
 ---Cost: a node gets about `degree` copies of each value, one from each member of its mesh. It sends
 ---`lazy` announcements per heartbeat while there are recent values. The first heartbeat builds the
 ---mesh, so give a run two heartbeats of `--warm-up`.
@@ -27,7 +31,7 @@
 ---
 ---Source: the specification of libp2p's GossipSub v1.0, whose sizes are the defaults. To keep it
 ---simple, there is one topic, to which all nodes subscribe, and ids are never forgotten. Peers have
----no scores.
+---no scores. Pinned links are our addition.
 ---@class hearsay.gossip.gossipsub
 local gossipsub = {}
 
