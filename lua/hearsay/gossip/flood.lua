@@ -8,6 +8,7 @@
 -- lost message. On a tree, or in a partition, values are lost.
 -- @module hearsay.gossip.flood
 
+local nesting = require "hearsay.nesting"
 local node = require "hearsay"
 local own = require "hearsay.internal.own"
 local seen = require "hearsay.seen"
@@ -36,6 +37,7 @@ end
 -- @tparam[opt] string from the node it came from; none for a client's
 -- @treturn boolean whether it is new
 function Flood:add(value, from)
+  nesting.check(value)
   if not self.values:add(value) then
     return false
   end

@@ -32,14 +32,14 @@ for _, command in ipairs(outage_lab.NODES) do
         .. "--time-limit 60 --faults partition:n2@2-42")
     end)
 
-    it("sends a large value alone, and names one that the transport cannot carry", function()
+    it("sends a large value alone, and refuses one that the transport cannot carry", function()
       local nodes = outage_lab.start(command, { max_line = 4096, strict = false })
-      for _, bytes in ipairs({ 8, 5000, 3000, 8 }) do
+      assert.error_matches(function() nodes:add("n1", 5000) end, "%(12%): a value of 5002 bytes")
+      for _, bytes in ipairs({ 8, 3000, 8 }) do
         nodes:add("n1", bytes)
       end
       nodes:pass(10)
-      assert.equal(3, nodes:size("n2"))
-      assert.matches('a value of 5002 bytes is not sent.*"00000002', nodes:log("n1"))
+      assert.same({ 3, 3 }, { nodes:size("n1"), nodes:size("n2") })
     end)
 
     it("splits messages through loss, duplicates, reordering and a restart", function()
