@@ -1,0 +1,32 @@
+-- #slow
+-- No value is stranded after a restart or a failover. tests/README.md has the method.
+
+local sorted = require "hearsay.sorted"
+local subjects = dofile("tests/lua/protocols/silence/restart_subjects.lua")
+local trial = dofile("tests/lua/protocols/silence/restart_trial.lua")
+
+local FEW_SEEDS = 5
+local MORE_SEEDS = tonumber(os.getenv("SEEDS")) or 50
+
+---@param subject silence.RestartSubject
+---@param first integer
+---@param count integer
+local function try_seeds(subject, first, count)
+  local acknowledged = 0
+  for seed = first, first + count - 1 do
+    acknowledged = acknowledged + trial(subject, seed)
+  end
+  assert.is_true(acknowledged >= 5 * count, "the storms let too few adds succeed")
+end
+
+for _, name in ipairs(sorted.keys(subjects)) do
+  describe(name, function()
+    it("brings all running nodes the same values after a storm of restarts", function()
+      try_seeds(subjects[name], 1, FEW_SEEDS)
+    end)
+
+    it("does so for more seeds #full", function()
+      try_seeds(subjects[name], FEW_SEEDS + 1, MORE_SEEDS)
+    end)
+  end)
+end
