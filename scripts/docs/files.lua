@@ -60,7 +60,8 @@ files.internal = {
   "raft.clock", "raft.schedule", "raft.hashes", "raft.shortage", "raft.history", "raft.membership",
   "raft.copies", "raft.handover", "raft.versions", "raft.rescue", "raft.progress",
   "raft.background", "raft.setup",
-  "crdt.changes", "crdt.delta", "crdt.elements", "crdt.replica", "crdt.states",
+  "crdt.changes", "crdt.delta", "crdt.elements", "crdt.names", "crdt.replica", "crdt.states",
+  "crdt.write_time",
   "gossip.graph", "gossip.mismatch", "gossip.policies", "gossip.reconcile",
   "gossip.own_graph", "gossip.start", "gossip.storage",
 }
