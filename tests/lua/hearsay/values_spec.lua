@@ -226,3 +226,22 @@ describe("changing its tables afterwards does not affect", function()
     end)
   end
 end)
+
+describe("a value that is nested too deeply changes nothing in", function()
+  for name, calls in pairs({
+    ["crdt.or_set"] = { "it:add(deep)", "it:state()" },
+    ["crdt.lww_register"] = { "it:set(deep)", "it:state()" },
+    registers = { "it:write({ { 'a', 1 }, { 'b', deep } })", "it:all()" },
+  }) do
+    it(name, function()
+      local nodes = testing.start(SCRIPT:format(false, ([[
+        local it, deep = m("%s").new(), {}
+        for _ = 1, 124 do deep = { deep } end
+        function use() %s end
+        function show() return json.encode(%s, true) end]]):format(name, calls[1], calls[2])))
+      local before = nodes:ask("n0", { type = "show" }).data
+      assert.equal(12, select(2, nodes:ask("n0", { type = "use" })).code)
+      assert.equal(before, nodes:ask("n0", { type = "show" }).data)
+    end)
+  end
+end)

@@ -145,3 +145,21 @@ it("two replicated maps of a node keep their changes in a merge", function()
   nodes:run(15)
   assert.same({ 7, 4 }, nodes:ask("n2", { type = "read" }).counts)
 end)
+
+it("a counter keeps its counts after the node has forgotten its name #slow", function()
+  assert.equal(5, node_lab.answer([[
+    local new = require("hearsay.crdt.g_counter").new
+    node.on("go", function()
+      local it, copy, other = new(), new(), nil
+      it:add(1)
+      copy:merge(it:state())
+      for i = 1, 1 << 18 do -- the last of these takes the first name's place in the node's memory
+        other = new()
+        other:add(1)
+        if i % 1000 == 0 then node.sleep(0) end
+      end
+      it:add(1) copy:add(1) other:add(1)
+      it:merge(copy:state()) it:merge(other:state())
+      return { type = "go_ok", value = it:value() }
+    end)]]).value)
+end)
