@@ -33,7 +33,7 @@ local policies = {
   direct = { policy = "direct", window = 0, retry = 2 }, -- seconds until values are sent again
 }
 for _, options in pairs(policies) do
-  options.durable = false -- true stores each value before the reply; ./node then needs --data
+  options.durable = node.has_disk -- stores each value before the reply
 end
 
 local policy = node.parameters(policies.hub, ...) -- or policies.direct

@@ -28,7 +28,7 @@ local policy = node.parameters({
   topology = "star", -- the graph: see above
   policy = "hub", -- lua/hearsay/gossip/hub.lua; or your own: hearsay new policy hub
   window = 1.5, -- seconds from round to round: longer is cheaper and slower
-  durable = false, -- stores each value before the reply; for ./node in the folder that --data gives
+  durable = node.has_disk, -- stores each value before the reply
 }, ...)
 
 local spread = gossip.start(policy)

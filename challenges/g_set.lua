@@ -20,11 +20,14 @@ local node = require "hearsay"
 
 local parameters = node.parameters({
   window = 1, -- seconds from one message of a node to the next: longer is cheaper, reads are older
-  durable = false, -- stores each add before the reply; for ./node in the folder that --data gives
+  durable = node.has_disk, -- stores each add before the reply
 }, ...)
 
 local set = g_set.new()
 local store = parameters.durable and durable.set("set.log", set.elements) or set
+if not parameters.durable then
+  durable.refuse_stored("set.log")
+end
 
 gossip.start(set, { window = parameters.window })
 

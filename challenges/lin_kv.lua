@@ -30,7 +30,7 @@ local policy = node.parameters({
   deadline = 0.9, -- seconds until a request is given up, at least
   retry = 0.25, -- seconds until a request is forwarded again
   backlog = 8 << 20, -- max bytes of waiting requests; further ones get error 11
-  durable = false, -- keeps the log on disk: run ./node with --data DIR
+  durable = node.has_disk, -- keeps the log on disk
   snapshot = 1000, -- entries after which a snapshot replaces them; more if the state is large
   limit = 32000, -- bytes of entries, or of a snapshot, in one message
 }, ...)

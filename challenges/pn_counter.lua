@@ -17,11 +17,14 @@ local pn_counter = require "hearsay.crdt.pn_counter"
 
 local parameters = node.parameters({
   window = 1, -- seconds from one message of a node to the next: longer is cheaper, reads are older
-  durable = false, -- stores each add before the reply; for ./node in the folder that --data gives
+  durable = node.has_disk, -- stores each add before the reply
 }, ...)
 
 local total = pn_counter.new()
 local store = parameters.durable and durable.replica("counter.log", total)
+if not store then
+  durable.refuse_stored("counter.log")
+end
 
 gossip.start(total, { window = parameters.window })
 

@@ -31,7 +31,7 @@ local policy = node.parameters({
   retry = 0.25, -- seconds until a transaction is forwarded again
   backlog = 8 << 20, -- max bytes of waiting transactions; further ones get error 11
   snapshot = 1000, -- entries after which a snapshot replaces them; more if the state is large
-  durable = false, -- keeps the log on disk: run ./node with --data DIR
+  durable = node.has_disk, -- keeps the log on disk
 }, ...)
 
 local KINDS = { "r", "append" }

@@ -69,6 +69,24 @@ static int has_opened_log(lua_State *L)
   return 1;
 }
 
+/* has_file(name): whether the node has that file. A folder that cannot be read has none. */
+static int has_file(lua_State *L)
+{
+  const struct node *n = node_of(L);
+  const struct platform *p = &n->platform;
+  const char *wanted = luaL_checkstring(L, 1);
+  struct bytes names = {0};
+  struct error ignored;
+  int is_found = 0;
+  if (p->vtable->list != NULL &&
+      p->vtable->list(p->ctx, bytes_slice(&n->id), &names, &ignored) == 0)
+    for (size_t at = 0; at < names.length && !is_found; at += strlen(names.data + at) + 1)
+      is_found = strcmp(names.data + at, wanted) == 0;
+  bytes_free(&names);
+  lua_pushboolean(L, is_found);
+  return 1;
+}
+
 /* check_memory(): see intake_check. */
 static int check_memory(lua_State *L)
 {
@@ -383,6 +401,7 @@ int bind_core(lua_State *L)
                                        {"note_effect", note_effect},
                                        {"contents", contents},
                                        {"every", every},
+                                       {"has_file", has_file},
                                        {"has_opened_log", has_opened_log},
                                        {"every_from", every_from},
                                        {"hand_over", hand_over},
@@ -418,6 +437,8 @@ int bind_core(lua_State *L)
   bind_new_type(L, CONDITION_TYPE, NULL, condition_methods);
   luaL_newlib(L, functions);
   bind_statements(L);
+  lua_pushboolean(L, node_of(L)->has_disk);
+  lua_setfield(L, -2, "has_disk");
   lua_pushinteger(L, (lua_Integer)node_of(L)->limits.line_bytes);
   lua_setfield(L, -2, "max_line"); /* hearsay.dispatch takes it */
   return 1;

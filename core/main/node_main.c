@@ -118,8 +118,10 @@ static int with_script(const struct options *c, const struct state_options *stat
   int result = n == NULL ? -1 : describe_signal_open(n, world, e);
   if (result == 0)
     result = script_output_open(n, world, e);
-  if (result == 0)
+  if (result == 0) {
+    n->has_disk = c->folder != NULL && !c->hides_disk;
     result = node_load(n, script, c->word_count - 1, c->words + 1, e);
+  }
   if (result == 0)
     script_output_serve();
   if (result == 0 && c->mode == MODE_CHECK) {

@@ -1,5 +1,7 @@
 #include "node/options.h"
 
+#include <stdlib.h>
+
 #include "base/nearest.h"
 
 #include <string.h>
@@ -10,6 +12,7 @@ const struct option options_known[] = {
   {.name = "--check", .mode = MODE_CHECK},
   {.name = "--lua", .mode = MODE_LUA},
   {.name = "--data", .takes = "DIR", .expected = "a folder", TEXT(folder)},
+  {.name = "--no-disk"},
   {.name = "--sandbox"},
   {.name = "--seed", .takes = "N", .expected = "a number or any other word", TEXT(seed)},
   {.name = "--trace", .takes = "full", .is_optional = 1, .values = "full", .expected = "full"},
@@ -83,6 +86,8 @@ static int take(struct options *o, const struct option *known, const char *value
     *(const char **)((char *)o + known->text) = value;
   else if (strcmp(known->name, "--sandbox") == 0)
     o->is_sandboxed = 1;
+  else if (strcmp(known->name, "--no-disk") == 0)
+    o->hides_disk = 1;
   else
     o->trace = *value == '\0' ? TRACE_SHORT : TRACE_FULL;
   return 0;
@@ -130,6 +135,9 @@ int options_parse(int argc, char **argv, struct options *o, struct error *e)
   o->words = argv + i;
   o->word_count = argc - i;
   take_late_folder(o);
+  const char *offered = getenv("HEARSAY_DATA");
+  if (o->folder == NULL && offered != NULL && *offered != '\0')
+    o->folder = offered;
   if (o->word_count == 0 && o->mode != MODE_HELP && o->mode != MODE_VERSION)
     return error_set(e, "expected a script, such as challenges/echo_1.lua (see --help)");
   if (o->is_sandboxed && o->mode == MODE_LUA)

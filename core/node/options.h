@@ -27,7 +27,8 @@ extern const size_t options_count;
 /* The parsed command line. The strings point into argv. */
 struct options {
   enum options_mode mode;
-  const char *folder; /* for files; NULL: none */
+  const char *folder; /* for files; NULL: none. It may point into the environment */
+  int hides_disk;
   int is_sandboxed;
   enum options_trace trace;
   const char *color; /* auto, always or never */

@@ -37,6 +37,7 @@ struct world_options {
   int64_t batch_us;               /* how long a script's tasks and timers may wait for messages */
   struct limits limits;           /* of a node in virtual time */
   int is_lenient;                 /* sending to a client that has gone does not mute the node */
+  int has_disk;                   /* node.has_disk of its Lua nodes */
   int has_no_sandbox;             /* its Lua nodes have the libraries of a real node */
   const char *root;               /* the folder that has lua/hearsay; must stay valid */
   void (*open_modules)(lua_State *L);

@@ -9,7 +9,10 @@ local usage = require "cli.usage"
 local HELP = {
   check = "Load the script, print which messages it handles, and stop",
   lua = "Run a plain Lua file, which can require Hearsay's modules",
-  data = "Folder for the node's files, DIR/<node id>/<name>; log.open needs it",
+  data = "Folder for the node's files, DIR/<node id>/<name>; log.open needs it. The default is "
+    .. "the variable HEARSAY_DATA",
+  ["no-disk"] = "Let node.has_disk be false even with a folder, so that the script keeps its data "
+    .. "where it would under Maelstrom",
   sandbox = "Run a script that you do not trust: it has no files but those of --data, no clock, no "
     .. "processes and no C modules, and can require only the library and modules beside it",
   seed = "Seed of randomness and of the order of pairs(), to repeat a run",

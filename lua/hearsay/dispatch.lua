@@ -29,7 +29,7 @@ local dispatch = {
   graphs = nil, -- from init: this node's part of each graph file, see sim.graph.declared
   max_line = node.max_line, -- bytes of the longest message: --max-line, or less if init says so
   load_file = node.load_file,
-  has_opened_log = node.has_opened_log,
+  has_file = node.has_file, has_opened_log = node.has_opened_log,
   check_memory = node.check_memory, note_effect = node.note_effect, -- core/node/intake.h
   shortages = node.shortages, -- counts how often a limit of the node has ended some work
   report_error = node.report_error, -- for xpcall: reports an error as one that nobody has caught
@@ -51,7 +51,7 @@ local dispatch = {
 }
 local note_failure = node.note_failure
 node.will_retry, node.every_from, node.note_failure = nil, nil, nil
-node.check_memory, node.note_effect = nil, nil
+node.check_memory, node.note_effect, node.has_file = nil, nil, nil
 node.load_file, node.max_line, node.shortages, node.report_error = nil, nil, nil, nil
 node.replica, node.stored, node.counted, node.next_slice = nil, nil, nil, nil
 node.has_opened_log, node.hand_over, node.running, node.declare = nil, nil, nil, nil

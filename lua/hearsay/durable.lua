@@ -1,5 +1,5 @@
 --- Keeps a set or a replicated data type in a log on disk, so that it survives a kill or a power
---- failure of all nodes. `durable=true` in the challenges uses it.
+--- failure of all nodes. Our solutions use it if the node has a disk.
 --
 --     local store = durable.set("values.log", values)
 --
@@ -277,6 +277,23 @@ function Replica:save()
   replicas.check_open("replica:save", self.logs)
   append_state(self)
   assert(sync_state(self))
+end
+
+--- Refuses to start the node if it has a disk with this file. Call it in the main part of a script
+--- that keeps its data in memory, as with `durable=false`. That script would serve an empty state
+--- beside the stored one.
+---@param file string the name of the log file that the script uses when it is durable
+function durable.refuse_stored(file)
+  expect.main_part("durable.refuse_stored")
+  if not node.has_disk then
+    return
+  end
+  node.on_init(function()
+    if dispatch.has_file(file) then
+      error(("this node has stored data in %s, but `durable` is off, so it would ignore that data. "
+        .. "Turn it on, or move the file away"):format(file), 0)
+    end
+  end)
 end
 
 return durable

@@ -158,6 +158,7 @@ function testing.load(script, options)
     sync_time = options.sync_time,
     batch_time = options.batch_time,
     max_line = options.max_line,
+    disk = options.disk,
     lenient = true, -- a node may answer after its caller has timed out
   })
   message = not cluster and why_c_module(command) or message
@@ -314,7 +315,7 @@ end
 
 local OPTIONS = { nodes = true, args = true, seed = true, latency = true, latency_dist = true,
   head_of_line = true, sync_time = true, batch_time = true, init = true, strict = true,
-  topology = true, max_line = true, services = true }
+  topology = true, max_line = true, disk = true, services = true }
 
 local function check_options(options)
   expect.that("testing.start", type(options) == "table", "options with names", options)
@@ -353,6 +354,8 @@ end
 -- @tparam[opt=0] number options.batch_time milliseconds for which a node may go on taking messages
 --   before it runs its tasks and timers, as on a busy machine
 -- @tparam[opt] integer options.max_line bytes of the longest message between nodes, as --max-line
+-- @tparam[opt=false] boolean options.disk sets `node.has_disk`, as on real machines, so that scripts
+--   store their data by default. `log.open` works without it too
 -- @tparam[opt] table options.services a list of services that the nodes can call, each from
 --   `service` of sim.workloads
 -- @tparam[opt=true] boolean options.init false leaves it to the test

@@ -307,6 +307,7 @@ static int start(struct member *m, struct error *e)
     profile_start(v->node, &w->profile);
   if (w->steps.effort > 0)
     steps_start(v->node, m->name, &w->steps);
+  v->node->has_disk = w->options.has_disk;
   if (node_load(v->node, m->words[0], m->word_count - 1, m->words + 1, e) == 0) {
     if (!w->network.options.is_large) /* in each run, so that a later look changes no address */
       (void)variables_prepare(v->node);

@@ -267,7 +267,7 @@ static void take_fields(struct search *s, const char *prefix, const char *const 
 static void take_globals(struct search *s)
 {
   static const char *const of_lua[] = {"arg", "_VERSION", NULL};
-  static const char *const of_node[] = {"id", "ids", "peers", "is_checked", NULL};
+  static const char *const of_node[] = {"id", "ids", "peers", "is_checked", "has_disk", NULL};
   lua_State *L = s->found->stack;
   lua_pushglobaltable(L);
   take_fields(s, "", of_lua);

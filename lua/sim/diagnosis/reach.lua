@@ -57,6 +57,9 @@ function reach.beyond_maelstrom(run)
   elseif run.layout.has_uneven_links then
     beyond[#beyond + 1] = "links that differ (--network, or latencies in --topology)"
   end
+  if run.opts.disk and not beyond[1] then
+    table.insert(beyond, "disk by default")
+  end
   return beyond
 end
 

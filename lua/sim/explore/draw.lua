@@ -108,5 +108,6 @@ return function(opts, seed, plan)
   local own_seed = changes.seed -- set if the strategy repeats an earlier run
   yield_to_user(changes, opts, plan, strategy)
   changes.seed = own_seed or seed
+  changes.disk = plan.offers_disk and traits.has_disk or nil -- else it would change nothing
   return description.vary(opts, changes)
 end

@@ -32,6 +32,8 @@ local sources = require "sim.nemesis.sources"
 ---@field time_limit number? the user's --time-limit, if given
 ---@field faults sim.PlannedFault[] all faults that are relevant to the program, sorted by their
 ---   `rank`
+---@field offers_disk boolean whether scripts get --disk, as on real machines. The nodes of a challenge
+---  have none, as under Maelstrom
 ---@field is_challenge boolean whether --challenge was given, which limits the search to Maelstrom's
 ---   network
 ---@field adds_latency boolean? whether some seeds add latency to a challenge that has none
@@ -101,7 +103,8 @@ end
 ---@param opts sim.Description
 ---@return sim.Description
 function plan.for_calibration(self, opts)
-  return description.vary(opts, { ["node-count"] = plan.node_count(self, plan.USUAL_NODES) })
+  return description.vary(opts, { ["node-count"] = plan.node_count(self, plan.USUAL_NODES),
+    disk = self.offers_disk or nil })
 end
 
 -- Whether a list names a fault. The path of a custom fault matches with or without a leading "./".
@@ -210,6 +213,7 @@ function plan.new(opts, wanted, challenge)
   for _, name in ipairs(challenge and CONDITIONS or {}) do
     self.fixed[name] = true
   end
+  self.offers_disk = not challenge and (opts.engine.is_script or opts.program.flags_at ~= nil)
   self.adds_latency = challenge and challenge.latency == 0
     and not (opts.given.latency or opts.network or opts.engine.server or opts.live)
   self.fixed["node-count"] = (wanted.asked or opts.given)["node-count"] and true

@@ -3,10 +3,12 @@
 --- sim.options.parser turns the command line into a description, which is immutable. Commands that
 --- need other runs make variations of it. sim.options.printer prints any description as a command.
 
+local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
 local node_ids = require "sim.options.node_ids"
 local option_table = require "sim.options.table"
 local roles = require "sim.server.roles"
+local sources = require "sim.nemesis.sources"
 
 --- Each option of sim.options.table has a field, with its default if it was not given.
 ---@class sim.Description
@@ -50,6 +52,7 @@ local roles = require "sim.server.roles"
 ---@field loss number? a probability
 ---@field head_of_line boolean
 ---@field max_line integer? bytes
+---@field disk boolean whether a script sees `node.has_disk`
 ---@field sync_time number milliseconds
 ---@field batch_time number milliseconds
 ---@field nemesis string[]
@@ -113,6 +116,20 @@ local function read_only(fields, chosen)
     __pairs = function() return next, fields end })
 end
 
+-- Whether the run has a Lua script, and a fault that restarts nodes.
+---@param fields table
+---@return boolean
+local function restarts_scripts(fields)
+  local engine, program = fields.engine, fields.program
+  if not (engine and program and (engine.is_script or program.flags_at)) then
+    return false
+  end
+  return lists.find(sources.names(fields), function(name)
+    local fault = faults.traits(name)
+    return fault.erases_memory and not fault.is_permanent
+  end) ~= nil
+end
+
 --- Makes a description. It keeps both tables, so the caller must not change them afterwards.
 ---@param values sim.Changes the options that are set; no value may be false
 ---@param given table<string, string|true> the command-line text of each of those options
@@ -137,6 +154,10 @@ function description.new(values, given)
   fields.node_count = #fields.nodes
   fields.roles = values.roles or roles.list(values.engine and values.engine.server, fields.nodes)
   fields.client_nodes = roles.with_clients(fields.roles, fields.nodes)
+  -- Setting the option itself keeps it in the printed command, and in a run without that fault.
+  if not fields.disk and restarts_scripts(fields) then
+    fields.disk, values.disk, given.disk = true, true, true
+  end
   local clients = fields.concurrency
   fields.concurrency = clients.count * (clients.per_node and #fields.client_nodes or 1)
   return read_only(fields, { values = values, given = given })

@@ -20,6 +20,8 @@ local worlds = require "hearsay.world"
 ---@field source string? the path that it was built from
 ---@field caveat string? stands beside the mark, see sim.program.find.age
 ---@field limits string[]? options of ./node and their values
+---@field flags_at integer? the place among the words for further options of our ./node, if we give
+---   a script its folder
 ---@field data_at integer? the place among the words for --data, see sim.run.data_folder
 ---@field script string[]? a Lua script that runs as a process, and its arguments
 ---@field mixed sim.Description[]? see sim.options.groups

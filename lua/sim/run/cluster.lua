@@ -72,7 +72,7 @@ function cluster.new(options)
     real_time = engine.world.real_time, wasm = engine.world.wasm, native = engine.world.native,
     server = engine.world.server, max_line = options.max_line,
     limits = options.limits, coverage = coverage.attach(),
-    lenient = options.lenient or engine.server ~= nil,
+    lenient = options.lenient or engine.server ~= nil, has_disk = options.disk,
     large = options.is_large, mixed = options.group_of ~= nil,
   })
   if not ok_world then

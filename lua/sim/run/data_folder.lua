@@ -19,6 +19,7 @@ function data_folder.new()
 end
 
 --- Returns the command that starts a node. A Lua script without --data gets this folder as --data.
+--- The script takes the folder for a disk only in a run with --disk, as a simulated one does.
 ---@param opts sim.Description the description of the run, or of one --mix group
 ---@return string[]
 function Folder:command(opts)
@@ -26,6 +27,9 @@ function Folder:command(opts)
   self.path = self.path or data_at and system.run("mktemp -d")
   if data_at and self.path then -- if mktemp failed, the script reports the missing --data
     table.insert(command, data_at, "--data=" .. self.path)
+  end
+  if opts.program.flags_at and not opts.disk then
+    table.insert(command, opts.program.flags_at, "--no-disk")
   end
   return command
 end

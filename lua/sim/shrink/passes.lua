@@ -30,7 +30,7 @@ local SINGLES_BUDGET = 2 -- the budget for removing single items, as a multiple 
 -- Options that a run may not need. Those that affect a run most come first.
 local OPTIONAL = { "no-head-of-line", "batch-time", "sync-time", "latency-dist", "latency",
   "topology", "recovery", "concurrency", "key-count", "loss", "mix", "contention", "warm-up",
-  "client-latency", "fast-start", "idle", "outlast-timers" }
+  "client-latency", "fast-start", "idle", "outlast-timers", "disk" }
 
 ---@param trials sim.Trials
 ---@return integer

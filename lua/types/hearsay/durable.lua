@@ -2,7 +2,7 @@
 -- Written by `make docs`.
 
 ---Keeps a set or a replicated data type in a log on disk, so that it survives a kill or a power
----failure of all nodes. `durable=true` in the challenges uses it.
+---failure of all nodes. Our solutions use it if the node has a disk.
 ---
 ---    local store = durable.set("values.log", values)
 ---
@@ -36,6 +36,12 @@ function durable.set(file, values, insert, on_load) end
 ---@param replica table
 ---@return hearsay.durable.Replica
 function durable.replica(file, replica) end
+
+---Refuses to start the node if it has a disk with this file. Call it in the main part of a script
+---that keeps its data in memory, as with `durable=false`. That script would serve an empty state
+---beside the stored one.
+---@param file string the name of the log file that the script uses when it is durable
+function durable.refuse_stored(file) end
 
 ---@class hearsay.durable.Set
 local a_set = {}

@@ -136,7 +136,7 @@ local raft = {}
 ---@field save? fun():any returns the state, which must be JSON
 ---@field load? fun(saved:any) replaces the state by a saved one
 ---@field state? table in place of `save` and `load`: a state that is saved in parts
----@field durable? boolean (default false) keeps the log on this node's disk
+---@field durable? boolean keeps the log on this node's disk; default: `node.has_disk`
 ---@field version? integer the version of `apply` and of the state's form. A script without one has version 0
 ---@field upgrade? fun(from:integer,to:integer) converts the state when the group's version rises, which may be by more than 1. The rules for `apply` hold for it too. If it raises, the node stops serving until it restarts with a corrected script
 ---@field window? number (default 0.03) seconds for which the leader collects requests into one batch. A longer window saves messages and adds latency

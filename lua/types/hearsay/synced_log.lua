@@ -13,8 +13,8 @@
 ---      return { type = "history_ok", events = logs:read("events", 0, 100) }
 ---    end)
 ---
----hearsay.log makes a change visible at once, so its readers' replies wait for the next sync. Here a
----change becomes visible only after it is synced. So reads never wait, even while the disk is
+---hearsay.log makes a change visible at once, so its readers' replies wait for the next sync. Here
+---a change becomes visible only after it is synced. So reads never wait, even while the disk is
 ---slow or full. A change that has failed may still appear later. The file has the same format as
 ---with `log.open`.
 ---@class hearsay.synced_log

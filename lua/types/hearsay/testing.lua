@@ -48,6 +48,7 @@ function testing.load(script, options) end
 ---@field sync_time? number (default 1) how long a disk sync takes, in milliseconds
 ---@field batch_time? number (default 0) milliseconds for which a node may go on taking messages before it runs its tasks and timers, as on a busy machine
 ---@field max_line? integer bytes of the longest message between nodes, as --max-line
+---@field disk? boolean (default false) sets `node.has_disk`, as on real machines, so that scripts store their data by default. `log.open` works without it too
 ---@field services? table a list of services that the nodes can call, each from `service` of sim.workloads
 ---@field init? boolean (default true) false leaves it to the test
 ---@field strict? boolean true: a broken fact (node.claim, node.always), an error in a handler or timer, or a message without a handler or a declared field fails the test, unless the test gets that error as a reply. By default they print a warning; false ignores them

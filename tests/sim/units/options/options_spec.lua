@@ -31,7 +31,7 @@ describe("options", function()
       nodes = { "n1", "n2", "n3", "n4", "n5" }, node_count = 5, concurrency = 5, rate = 5,
       time_limit = 60, latency = 0, latency_dist = "constant", head_of_line = true,
       batch_time = 0, warm_up = 0,
-      fast_start = false, client_nodes = { "n1", "n2", "n3", "n4", "n5" }, native = false,
+      fast_start = false, disk = false, client_nodes = { "n1", "n2", "n3", "n4", "n5" }, native = false,
       wasm = false, build = false, virtual_time = false, sandbox = true, profile = false,
       sync_time = 1, topology = "grid", real_time = false, nemesis = {}, nemesis_interval = 10,
       faults = {},
