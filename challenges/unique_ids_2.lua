@@ -12,6 +12,7 @@
 --
 --   ./node challenges/unique_ids_2.lua counter
 
+local durable = require "hearsay.durable"
 local ids = require "hearsay.ids"
 local log = require "hearsay.log"
 local node = require "hearsay"
@@ -21,7 +22,7 @@ local kind = (arguments[1] or ""):find("^%w+$") and table.remove(arguments, 1) o
 local next_id = ids[kind] or error("expected flake, counter or uuid7, not " .. kind)
 
 local parameters = node.parameters({
-  durable = false, -- stores a limit for the flakes; for ./node in the folder that --data gives
+  durable = node.has_disk, -- stores a limit for the flakes
 }, table.unpack(arguments))
 
 -- All flakes so far are below a limit on the disk, and a restarted node continues above that limit.
@@ -43,6 +44,8 @@ if parameters.durable and kind == "flake" then
     end
     return id
   end
+elseif kind == "flake" then
+  durable.refuse_stored("ids.log")
 end
 
 node.on("generate", function()

@@ -59,7 +59,7 @@ files.internal = {
   "raft.codec", "raft.server", "raft.facts", "raft.send_window", "raft.state", "raft.watchers",
   "raft.clock", "raft.schedule", "raft.hashes", "raft.shortage", "raft.history", "raft.membership",
   "raft.copies", "raft.handover", "raft.versions", "raft.rescue", "raft.progress",
-  "raft.background", "raft.setup",
+  "raft.background", "raft.setup", "raft.log_migration", "raft.snapshot_migration",
   "crdt.changes", "crdt.delta", "crdt.elements", "crdt.names", "crdt.replica", "crdt.states",
   "crdt.write_time",
   "gossip.graph", "gossip.mismatch", "gossip.policies", "gossip.reconcile",
