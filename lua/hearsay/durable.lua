@@ -15,6 +15,7 @@
 -- With `hearsay node`, --data sets the folder of the log.
 -- @module hearsay.durable
 
+local copies = require "hearsay.internal.copies"
 local dispatch = require "hearsay.dispatch"
 local expect = require "hearsay.internal.expect"
 local gate = require "hearsay.gate"
@@ -146,6 +147,7 @@ end
 function Set:add(value)
   replicas.check_open("set:add", self.logs)
   nesting.check(value)
+  value = copies.of(value) -- the caller may change its table during the sync
   if self.values:has(value) then
     append_news(self)
   else

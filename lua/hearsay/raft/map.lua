@@ -10,9 +10,10 @@
 ---       state = values,
 ---     }
 ---
---- Never modify a table that is stored in the map. Call `set` with a new table instead.
+--- The map stores a copy of a table, and `get` returns a new copy. So call `set` to keep a change.
 -- @module hearsay.raft.map
 
+local copies = require "hearsay.internal.copies"
 local digest = require "hearsay.digest"
 local hashes = require "hearsay.raft.hashes"
 local json = require "hearsay.json"
@@ -27,7 +28,7 @@ local SHARDS, SPLIT_AT = 1024, 4096 -- the map is split after SPLIT_AT keys were
 local hash = digest.bytes
 
 -- The map's private fields. They have a prefix because the script may add fields of its own.
-local TABLES <const> = "hearsay.shards" -- the list of shards; its length is 1 or SHARDS
+local TABLES <const> = "hearsay.shards" -- a list of 1 or SHARDS shards, with frozen values
 local UNDOS <const> = "hearsay.undos" -- each shard's Undo, kept only while an iterator needs it
 local MASK <const> = "hearsay.mask" -- selects the bits of a key's hash that choose its shard
 local ROOM <const> = "hearsay.room" -- how many more keys can be added before the split
@@ -61,7 +62,7 @@ end
 ---@return any value nil if there is none
 function Map:get(key)
   local place = self[MASK] > 0 and type(key) == "string" and (hash(key) & self[MASK]) + 1 or 1
-  return self[TABLES][place][key]
+  return copies.thaw(self[TABLES][place][key])
 end
 
 ---@param self hearsay.raft.map.Map
@@ -78,10 +79,10 @@ end
 
 -- Returns what a key and its value contribute to the checksum.
 ---@param key_hash integer
----@param value any
+---@param frozen hearsay.internal.copies.Frozen
 ---@return integer
-local function share(key_hash, value)
-  return value == nil and 0 or hashes.pair(key_hash, hashes.stored(value))
+local function share(key_hash, frozen)
+  return frozen == nil and 0 or hashes.pair(key_hash, hashes.stored(copies.thaw(frozen)))
 end
 
 --- Sets the value of a key.
@@ -90,7 +91,9 @@ end
 function Map:set(key, value)
   if type(key) ~= "string" then
     error("map:set: expected a key, a string, got " .. type(key), 2)
-  elseif self[MASK] == 0 and self[TABLES][1][key] == nil then
+  end
+  value = copies.freeze(value)
+  if self[MASK] == 0 and self[TABLES][1][key] == nil then
     self[ROOM] = self[ROOM] - 1
     if self[ROOM] < 0 then
       split(self)
@@ -171,8 +174,8 @@ function Map:parts()
       if key == nil then
         place, copy = place + 1, nil
       elseif not rawequal(value, ABSENT) then
-        part[key] = value
-        bytes = bytes + #key + #(type(value) == "string" and value or json.encode(value))
+        part[key] = copies.thaw(value)
+        bytes = bytes + #key + #(type(value) == "string" and value or json.encode(part[key]))
       end
     end
     return next(part) and part

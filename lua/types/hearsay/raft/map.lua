@@ -13,7 +13,7 @@
 ---      state = values,
 ---    }
 ---
----Never modify a table that is stored in the map. Call `set` with a new table instead.
+---The map stores a copy of a table, and `get` returns a new copy. So call `set` to keep a change.
 ---@class hearsay.raft.map
 local map = {}
 

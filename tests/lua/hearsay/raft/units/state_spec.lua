@@ -169,11 +169,11 @@ describe("Raft's map", function()
     assert.same({ false }, { old, (next(earlier, reader)) })
     for i = 1, 5 do
       map:set("a", { i })
-      values[i] = map:get("a")
+      values[i] = map["hearsay.shards"][1].a
       contents(map:parts())
     end
     collectgarbage()
-    assert.same({ [5] = { 5 } }, values)
+    assert.same({ [5] = { "[5]" } }, values)
     assert.same({ a = 0 }, first())
   end)
 
