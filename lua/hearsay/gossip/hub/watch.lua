@@ -26,16 +26,23 @@ local function have_all_confirmed(self)
   return true
 end
 
+---@param self hearsay.gossip.hub.Rounds
+---@return boolean
+local function has_paused(self)
+  local seconds = node.now() - self.hub_heard_at
+  return seconds > PAUSE_SECONDS and seconds > PAUSE_WINDOWS * self.options.window
+end
+
 --- Called at the start of each round. A hub notes when all nodes have its values, and a leaf asks
 --- its hub after a pause.
 ---@param self hearsay.gossip.hub.Rounds
 function watch.on_tick(self)
-  if self.everywhere == #self.values then
-    return
-  elseif self.hub == self.here then
-    self.everywhere = have_all_confirmed(self) and #self.values or nil
-  elseif self.hub:silence() == 0 and node.all_started() and node.now() - self.hub_heard_at
-    > math.max(PAUSE_SECONDS, PAUSE_WINDOWS * self.options.window) then
+  if self.hub == self.here then
+    if self.everywhere ~= #self.values then
+      self.everywhere = have_all_confirmed(self) and #self.values or nil
+    end
+  elseif has_paused(self) and self.everywhere ~= #self.values and self.hub:silence() == 0
+    and node.all_started() then
     self.hub:expect_answer()
   end
 end
@@ -57,8 +64,8 @@ end
 ---@param body table
 function watch.on_message(self, peer, body)
   if peer == self.hub then
-    self.hub_heard_at = node.now()
-    self.everywhere = body.of == link.session() and body.everywhere or nil
+    self.hub_heard_at = peer.heard_at
+    self.everywhere = body.everywhere and body.of == link.session() and body.everywhere or nil
   elseif not failover.is_later(self, peer) then
     self.everywhere = nil
   end
