@@ -477,7 +477,7 @@ static const struct file_vtable vtable = {
 static int open_folder(const char *path, struct error *e)
 {
   const int flags = O_RDONLY | O_DIRECTORY | O_CLOEXEC;
-  int is_new = mkdir(path, 0777) == 0;
+  int is_new = mkdir(path, 0700) == 0;
   int fd = is_new || errno == EEXIST ? open(path, flags) : -1;
   int above = fd >= 0 && is_new ? openat(fd, "..", flags) : -1;
   int is_durable = !is_new || (above >= 0 && system_sync(above) == 0);
@@ -566,7 +566,7 @@ static int open_path(struct posix_file *f, struct error *e)
 {
   struct stat s, named, model;
   const int has_model = find_model(f, &model);
-  f->fd = open(f->path, O_RDWR | O_CREAT | O_CLOEXEC, has_model ? 0600 : 0666);
+  f->fd = open(f->path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
   if (f->fd < 0)
     return error_set(e, "cannot open %s: %s", f->path, strerror(errno));
   if (flock(f->fd, LOCK_EX | LOCK_NB) != 0)
