@@ -35,6 +35,14 @@ static int explain(const struct durable *d, const char *why, int is_of_compactio
   return error_set(e, "%s; free %" PRIu64 " more bytes on its disk", why, missing);
 }
 
+/* Explains why a write or a sync has failed, and reports that. Returns -1. */
+static int fail(struct durable *d, const char *why, struct error *e)
+{
+  (void)explain(d, why, 0, e);
+  disk_health_failed(d, why);
+  return -1;
+}
+
 static void wake_tasks(struct durable *d)
 {
   heap_remove(&d->node->disk_waits, &d->disk_wait);
@@ -86,6 +94,7 @@ static void compact_now(struct durable *d)
   if (rewrite_with(d, rewrite_now) == 0)
     d->wal.refusal.text[0] = '\0';
   end_compaction(d);
+  disk_health_synced(d);
   wake_tasks(d);
 }
 
@@ -112,18 +121,19 @@ int durable_sync(struct durable *d, struct error *e)
 {
   struct error why;
   if (remove_obstacle(d, &why) != 0)
-    return explain(d, why.text, 0, e);
+    return fail(d, why.text, e);
   if (d->lacks_room) /* before the waiting changes take the room that somebody has made */
     compact_if_due(d, 0);
   gate_before_sync(d);
-  return wal_sync(&d->wal, &why) == 0 ? 0 : explain(d, why.text, 0, e);
+  return wal_sync(&d->wal, &why) == 0 ? 0 : fail(d, why.text, e);
 }
 
 int durable_sync_now(struct durable *d, struct error *e)
 {
   struct error why;
   if (remove_obstacle(d, &why) != 0 || wal_sync_now(&d->wal, &why) != 0)
-    return explain(d, why.text, 0, e);
+    return fail(d, why.text, e);
+  disk_health_synced(d);
   return 0;
 }
 
@@ -137,7 +147,7 @@ static void after_change(void *ctx)
     gate_note_change(d);
   compact_if_due(d, 0);
   if (w->refusal.text[0] != '\0' && !d->was_refused) {
-    (void)explain(d, w->refusal.text, 0, &e);
+    (void)fail(d, w->refusal.text, &e);
     node_logf(d->node, "%s; what follows waits in memory", e.text);
   }
   d->was_refused = w->refusal.text[0] != '\0';
@@ -150,6 +160,7 @@ static void wake(void *ctx)
     end_compaction(d);
     compact_if_due(d, 0); /* entries may have been dropped after they were copied */
   }
+  disk_health_synced(d);
   wake_tasks(d);
 }
 
@@ -161,8 +172,11 @@ int durable_open(struct durable *d, struct node *n, struct log *log, struct slic
     return error_set(e, "out of memory");
   wal_init(&d->wal, log, bytes_slice(&d->name), (size_t)limits_hard_memory_bytes(&n->limits), wake,
            d);
-  if (recovery_open(n, &d->wal, &d->found, e) != 0)
+  if (recovery_open(n, &d->wal, &d->found, e) != 0) {
+    disk_health_failed(d, e->text);
     return -1;
+  }
+  disk_health_opened(d);
   /* A node that restarts often would never finish a compaction in the background. */
   if (d->wal.current.obstacle.text[0] == '\0')
     compact_if_due(d, 1);
@@ -172,6 +186,7 @@ int durable_open(struct durable *d, struct node *n, struct log *log, struct slic
 
 void durable_close(struct durable *d)
 {
+  disk_health_closing(d);
   wal_close(&d->wal);
   error_set(&d->wal.failure, "%.*s is closed", (int)d->name.length, d->name.data);
   wake_tasks(d);

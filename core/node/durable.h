@@ -2,6 +2,7 @@
 #ifndef HEARSAY_NODE_DURABLE_H
 #define HEARSAY_NODE_DURABLE_H
 
+#include "node/disk_health.h"
 #include "node/node_data.h"
 #include "node/recovery.h"
 #include "node/task.h"
@@ -21,6 +22,7 @@ struct durable {
   struct heap_item disk_wait; /* in the node's `disk_waits` while a task waits for a sync */
   int is_gated;               /* whether all its changes hold the node's output back; see gate.h */
   struct gated_log gated;
+  struct disk_health health;
   int lacks_room;      /* for a compaction, and the node's log says so */
   int is_compacting;   /* in the background */
   int was_refused;     /* the last write has failed */

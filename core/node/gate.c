@@ -253,7 +253,8 @@ static void refuse(struct node *n, struct slice line, const struct failure *f)
   n->gate.is_failing = 1;
   line.length--; /* the newline */
   if (envelope_read(&m, line, &ignored) == 0 && m.is_reply)
-    message_send_error(n, bytes_slice(&n->id), m.dest, m.in_reply_to, ERROR_CRASH, slice_of(why));
+    message_send_error(n, bytes_slice(&n->id), m.dest, m.in_reply_to, ERROR_CRASH,
+                       message_crash_text(n, slice_of(why)));
   envelope_free(&m);
 }
 

@@ -112,6 +112,11 @@ int message_send(struct node *n, lua_State *L, struct slice dest, int body, stru
   return send_line(n, dest, is_error_reply) == 0 ? 0 : error_set(e, "out of memory");
 }
 
+struct slice message_crash_text(const struct node *n, struct slice text)
+{
+  return node_is_live(n) ? SLICE("the request has failed; see the node's log") : text;
+}
+
 void message_send_error(struct node *n, struct slice src, struct slice dest, int64_t in_reply_to,
                         int64_t code, struct slice text)
 {

@@ -19,6 +19,10 @@ int message_send(struct node *n, lua_State *L, struct slice dest, int body, stru
 void message_send_error(struct node *n, struct slice src, struct slice dest, int64_t in_reply_to,
                         int64_t code, struct slice text);
 
+/* Returns the text for an error reply about a failure that the script has not handled. On real
+ * machines that is a fixed text, since `text` may have secrets and paths. The caller logs `text`. */
+struct slice message_crash_text(const struct node *n, struct slice text);
+
 /* Hands a line to the platform, past the output gate. Returns 0, or -1 on out of memory. */
 int message_transmit(struct node *n, struct slice dest, struct slice line);
 

@@ -33,6 +33,9 @@
  * catch. */
 #define STATEMENT_SCRIPT_ERROR "a script error"
 
+/* And it gets a "has" statement with this subject whenever a script opens a log. */
+#define STATEMENT_OPEN_LOG "an open log"
+
 enum statement_kind {
   STATEMENT_CLAIM,
   STATEMENT_ALWAYS,
