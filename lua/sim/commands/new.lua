@@ -9,6 +9,7 @@ local failure = require "sim.base.failure"
 local foreign = require "sim.new.foreign"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
+local nats = require "sim.new.nats"
 local policies = require "hearsay.gossip.policies"
 local policy_starters = require "sim.new.policies"
 local program = require "cli.program"
@@ -68,13 +69,15 @@ end
 local new = {
   summary = "write a starter script for a challenge, or our solution",
   usage = { "CHALLENGE [--solution] [FILE.lua]", "CHALLENGE --lang LANGUAGE [PATH]",
-    "VARIANT [FILE.lua]", "policy [NAME] [FILE.lua]", "SERVER [FILE.lua]", "EXAMPLE [PATH]" },
+    "VARIANT [FILE.lua]", "policy [NAME] [FILE.lua]", "SERVER [FILE.lua]", "EXAMPLE [PATH]",
+    "nats [ADDRESS]" },
   about = {
     "Writes a script for a Gossip Glomers challenge, with the task, the messages and the next "
       .. "command in its header. A variant is another way to solve a challenge. For a server, such "
       .. "as etcd, it writes a Lua file that tells Hearsay how to start that server and send it "
       .. "requests. With the word policy, it writes a gossip policy and a node that runs it; add "
-      .. "NAME to copy a built-in policy. Without arguments it lists everything that it can write.",
+      .. "NAME to copy a built-in policy. With the word nats, it writes the configuration of a "
+      .. "NATS server for real machines. Without arguments it lists everything that it can write.",
     "It never overwrites a file. If the script's folder has no .luarc.json, the command adds that "
       .. "file and the types "
       .. "in " .. TYPES .. ", for completion in editors with the Lua language server. It also adds "
@@ -145,6 +148,7 @@ local function list()
   io.stdout:write("\nGossip policies:\n  policy\n  policy ",
     table.concat(policies.names, "\n  policy "), "\n")
   io.stdout:write("\nReal servers:\n  ", table.concat((scripts_in(SERVERS)), "\n  "), "\n")
+  io.stdout:write("\nThe configuration of a NATS server for real machines:\n  nats\n")
   io.stdout:write("\nExamples from the manual:\n")
   for _, example in ipairs(examples.all) do
     io.stdout:write("  ", example.name, "\n")
@@ -156,11 +160,13 @@ end
 --- Writes a new file. Raises a failure if the file already exists.
 ---@param path string
 ---@param content string
-local function create(path, content)
+---@param is_private? boolean whether only the owner may read the file
+local function create(path, content, is_private)
   failure.need(not system.exists(path),
     ("%s already exists; give another name, such as other.lua"):format(path))
   -- `set -C` makes this fail if another process has created the file since the check above.
-  local is_made, why = system.run("set -C; : >" .. escape.path(path))
+  local is_made, why = system.run((is_private and "umask 077; " or "") .. "set -C; : >"
+    .. escape.path(path))
   failure.need(is_made, ("cannot write %s: %s"):format(path, (why or ""):match("[^:]*$"):sub(2)))
   local is_written, message = system.write(path, content)
   if not is_written then
@@ -342,6 +348,26 @@ local function write_policy(words)
   return 0
 end
 
+--- Writes the configuration of a NATS server, and a file with the URL for each of its users.
+---@param words string[] the address on which the server listens; by default only this machine's
+---@return integer status
+local function write_nats(words)
+  local address = words[1] or "127.0.0.1"
+  failure.need(not words[2], ("unexpected word %q"):format(words[2]), BAD_OPTIONS)
+  failure.need(nats.is_address(address),
+    "expected the server's address without a port, such as 192.0.2.1", BAD_OPTIONS)
+  local files = nats.files(address)
+  for _, name in ipairs(sorted.keys(files)) do
+    failure.need(not system.exists(name), name .. " already exists")
+  end
+  for _, name in ipairs(sorted.keys(files)) do
+    create(name, files[name], true)
+  end
+  io.stdout:write("Wrote nats.conf, and the logins in node.env and client.env. Next, with NATS "
+    .. "2.10 or later:\n  nats-server -c nats.conf\n")
+  return 0
+end
+
 function new.why_unused(opts, name)
   if not opts.operand then
     return "without a name, new only lists what it can write"
@@ -357,6 +383,8 @@ function new.main(opts)
     return write_foreign(opts)
   elseif opts.operand == "policy" then
     return write_policy(opts.args)
+  elseif opts.operand == "nats" then
+    return write_nats(opts.args)
   end
   local example = examples.find(opts.operand)
   if example then

@@ -37,6 +37,7 @@ describe("the next steps", function()
   end
 
   local listed = shell.output("./sim new"):gsub("Real servers:.-\n\n", "")
+    :gsub("The configuration of a NATS server.-\n\n", "") -- tests/live/access_spec.lua starts it
   for _, line in ipairs(shell.lines(listed)) do
     local name = line:match("^  (policy %S+)") or line:match("^  (%S+)")
     if name then
