@@ -59,7 +59,8 @@ static int is_plain_inbox(struct slice inbox)
   return begins_with(inbox, SLICE("_INBOX."));
 }
 
-/* Reads a body. Returns whether it has a type that is not the host's, and no msg_id. */
+/* Reads a body. Returns whether it has a type that is not the host's, and neither a msg_id nor
+ * an in_reply_to. */
 static int is_plain_request(struct json_reader *r)
 {
   struct slice key, type;
@@ -72,7 +73,8 @@ static int is_plain_request(struct json_reader *r)
           begins_with(type, SLICE("live_")))
         return 0;
       has_type = 1;
-    } else if (slice_equal(key, SLICE("msg_id")) || json_skip(r) != 0) {
+    } else if (slice_equal(key, SLICE("msg_id")) || slice_equal(key, SLICE("in_reply_to")) ||
+               json_skip(r) != 0) {
       return 0;
     }
   }
@@ -147,6 +149,9 @@ int bind_live(lua_State *L)
   lua_setfield(L, -2, "MEASURES_VARIABLE");
   lua_pushliteral(L, STATEMENT_SCRIPT_ERROR);
   lua_setfield(L, -2, "SCRIPT_ERROR");
+  lua_pushliteral(L, STATEMENT_OPEN_LOG);
+  lua_setfield(L, -2, "OPEN_LOG");
+  bind_files(L);
   bind_os(L);
   bind_processes(L);
   bind_connection(L);

@@ -383,7 +383,7 @@ static int connect_to(lua_State *L)
 }
 
 /*** The server that it is connected to.
- * @treturn ?string its URL, which may have a password; nil while there is none
+ * @treturn ?string its URL, without the login; nil while there is none
  * @treturn ?string the last complaint of a server, such as a missing permission */
 static int server(lua_State *L)
 {

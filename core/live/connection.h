@@ -11,7 +11,7 @@
 
 #define CONNECTION_TYPE "live.connection"
 
-enum { SUBSCRIPTIONS_MAX = 4 };
+enum { SUBSCRIPTIONS_MAX = 8 };
 
 struct subscription {
   const char *subject, *group; /* group may be NULL */

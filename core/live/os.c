@@ -1,19 +1,14 @@
-/*** The functions of the operating system that a host needs: signals, file locks, names and its
- * log.
+/*** The functions of the operating system that a host needs: signals, names and its log.
  * @module live.os */
 #include "base/system.h"
 #include "bind/bind.h"
 #include "live/live.h"
 #include "live/unblock.h"
 
-#include <errno.h>
-#include <fcntl.h>
 #include <limits.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdatomic.h>
-#include <stdio.h>
-#include <sys/file.h>
 #include <sys/utsname.h>
 #include <unistd.h>
 
@@ -70,40 +65,6 @@ static int signals(lua_State *L)
   return 4;
 }
 
-static FILE *check_file(lua_State *L)
-{
-  const luaL_Stream *stream = luaL_checkudata(L, 1, LUA_FILEHANDLE);
-  luaL_argcheck(L, stream->closef != NULL, 1, "the file is closed");
-  return stream->f;
-}
-
-/*** Locks a file until it is closed. Programs that start later do not inherit it.
- * @tparam file file
- * @treturn boolean false if another process has the lock. A file system without locks gives true */
-static int lock(lua_State *L)
-{
-  const int fd = fileno(check_file(L));
-  (void)fcntl(fd, F_SETFD, FD_CLOEXEC);
-  lua_pushboolean(L, flock(fd, LOCK_EX | LOCK_NB) == 0 || errno != EWOULDBLOCK);
-  return 1;
-}
-
-/*** Replaces the text of a file that is open for appending, and syncs it.
- * @tparam file file
- * @tparam string text
- * @treturn[1] boolean true
- * @treturn[2] nil
- * @treturn[2] string why not */
-static int rewrite(lua_State *L)
-{
-  FILE *file = check_file(L);
-  const struct slice text = bind_check_slice(L, 2);
-  const int is_done = ftruncate(fileno(file), 0) == 0 &&
-                      fwrite(text.data, 1, text.length, file) == text.length && fflush(file) == 0 &&
-                      fsync(fileno(file)) == 0;
-  return luaL_fileresult(L, is_done, NULL);
-}
-
 /*** Names this process.
  * @treturn string the name of the machine
  * @treturn integer the process id */
@@ -143,8 +104,6 @@ static int write_log(lua_State *L)
 void bind_os(lua_State *L)
 {
   static const luaL_Reg functions[] = {{"catch_signals", catch_signals},
-                                       {"lock", lock},
-                                       {"rewrite", rewrite},
                                        {"signals", signals},
                                        {"whoami", whoami},
                                        {"write_log", write_log},

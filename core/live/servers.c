@@ -1,5 +1,6 @@
 #include "live/servers.h"
 
+#include "base/bytes.h"
 #include "base/system.h"
 #include "live/unblock.h"
 
@@ -8,12 +9,13 @@
 #include <string.h>
 #include <strings.h>
 
-enum { CONNECT_US = 4 * 1000 * 1000 }; /* the library's own 2 s do not cover the TLS handshake */
+enum { CONNECT_US = 4 * 1000 * 1000 };  /* the library's own 2 s do not cover the TLS handshake */
+enum { ESCAPED_BYTES = 6 * URL_BYTES }; /* an escape has six bytes */
 
 static const char *after_scheme(const char *url)
 {
-  const char *end = strstr(url, "://");
-  return end != NULL ? end + strlen("://") : url;
+  const char *end = strchr(url, ':'); /* a later "://" is part of a password */
+  return end != NULL && strncmp(end, "://", strlen("://")) == 0 ? end + strlen("://") : url;
 }
 
 /* Returns the part of a URL from its host on, without the scheme and the login. */
@@ -56,16 +58,43 @@ static const char *current_url(const struct servers *servers)
                                 : servers->given[servers->current];
 }
 
-/* Writes the URL with which to connect to the current server. If that server's URL has no login, we
- * use the first login among the given URLs. */
-static void write_url(const struct servers *servers, char *url, size_t size)
+/* Returns the login for the current server, which is USER:PASSWORD or a token, or else is empty. If
+ * that server's URL has no login, we use the first login among the given URLs. */
+static struct slice current_login(const struct servers *servers)
 {
-  const char *server = current_url(servers);
-  const char *login = server;
-  for (int i = 0; i < servers->given_count && strchr(login, '@') == NULL; i++)
-    login = servers->given[i];
-  (void)snprintf(url, size, "%s://%.*s%s", servers_require_tls(servers) ? "tls" : "nats",
-                 (int)(host_of(login) - after_scheme(login)), after_scheme(login), host_of(server));
+  const char *url = current_url(servers);
+  for (int i = 0; i < servers->given_count && strchr(url, '@') == NULL; i++)
+    url = servers->given[i];
+  const size_t length = (size_t)(host_of(url) - after_scheme(url));
+  return (struct slice){after_scheme(url), length > 0 ? length - strlen("@") : 0};
+}
+
+/* The library copies a login into its JSON greeting as it is, so we escape it. */
+static void escape(struct slice text, char escaped[ESCAPED_BYTES])
+{
+  for (size_t i = 0; i < text.length; i++) {
+    const unsigned char c = (unsigned char)text.data[i];
+    escaped += sprintf(escaped, c < ' ' || c == '"' || c == '\\' ? "\\u%04x" : "%c", c);
+  }
+  *escaped = '\0';
+}
+
+/* The library never gets a login inside a URL. Some of its releases would decode it, and would quote
+ * the URL in their errors. */
+static natsStatus set_login(natsOptions *options, struct slice login)
+{
+  char user[ESCAPED_BYTES], password[ESCAPED_BYTES] = "";
+  const char *colon = memchr(login.data, ':', login.length);
+  const size_t user_length = colon != NULL ? (size_t)(colon - login.data) : login.length;
+  escape((struct slice){login.data, user_length}, user);
+  if (colon != NULL)
+    escape((struct slice){colon + 1, login.length - user_length - 1}, password);
+  const int has_password = password[0] != '\0';
+  const natsStatus s =
+    natsOptions_SetUserInfo(options, has_password ? user : NULL, has_password ? password : NULL);
+  if (s != NATS_OK)
+    return s;
+  return natsOptions_SetToken(options, !has_password && user[0] != '\0' ? user : NULL);
 }
 
 /* Returns whether the server has closed the socket during the TLS handshake. The library reports
@@ -115,8 +144,11 @@ natsStatus servers_secure(const struct servers *servers, natsOptions *options)
 static natsStatus configure(const struct servers *servers, natsOptions *options)
 {
   char url[2 * URL_BYTES];
-  write_url(servers, url, sizeof url);
+  (void)snprintf(url, sizeof url, "%s://%s", servers_require_tls(servers) ? "tls" : "nats",
+                 host_of(current_url(servers)));
   natsStatus s = natsOptions_SetURL(options, url);
+  if (s == NATS_OK)
+    s = set_login(options, current_login(servers));
   if (s == NATS_OK && servers->certified != NULL)
     s = expect_host(options, servers->certified);
   return s;

@@ -27,6 +27,9 @@ function bridge.main(opts)
   if ok then
     ok, why = cluster.connection:subscribe(cluster:subject("*"))
   end
+  if ok then
+    ok, why = cluster.connection:subscribe(cluster:private_subject("*"))
+  end
   if not ok then
     return nil, why
   end

@@ -3,6 +3,7 @@
 --
 --     format             {"format": 2, "id": ..}. The id differs in each new bucket
 --     seat.ID            the claim on a node's id; see live.claim
+--     data.ID            the disk id of a holder that has data; see live.keepers
 --     formed             the number of nodes, once all have met; see live.peers
 --     left.N             there were N nodes before a minority of them formed a cluster
 --     SERVICE.HEX        a value as JSON; HEX is the JSON of its key

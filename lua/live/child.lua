@@ -9,7 +9,7 @@ local FIRST_DELAY, LONGEST_DELAY = 1, 30 -- seconds
 
 ---@class live.Child
 ---@field command string[]
----@field variable {name: string, value: string} an environment variable that only this child gets
+---@field variables table<string, string> the environment variables that only this child gets
 ---@field process? table see live.core; nil while the child is not running
 ---@field started_at? number
 ---@field start_at? number when the next start is due; nil if none is planned
@@ -22,20 +22,25 @@ local children = {}
 
 --- Creates a child whose first start is due at once.
 ---@param command string[]
----@param variable {name: string, value: string}
+---@param variables table<string, string>
 ---@return live.Child
-function children.new(command, variable)
-  return setmetatable({ command = command, variable = variable, delay = FIRST_DELAY, starts = 0,
+function children.new(command, variables)
+  return setmetatable({ command = command, variables = variables, delay = FIRST_DELAY, starts = 0,
     start_at = 0 }, Child)
 end
 
 ---@return boolean? ok
 ---@return string? why
 function Child:start()
-  local given = os.getenv(self.variable.name)
-  machine.setenv(self.variable.name, self.variable.value)
+  local given = {}
+  for name, value in pairs(self.variables) do
+    given[name] = os.getenv(name)
+    machine.setenv(name, value)
+  end
   local process, why = live.start(self.command)
-  machine.setenv(self.variable.name, given)
+  for name in pairs(self.variables) do
+    machine.setenv(name, given[name])
+  end
   self.process, self.started_at, self.start_at = process, machine.now(), nil
   self.starts = self.starts + 1
   return process and true, why

@@ -5,6 +5,7 @@
 
 local folders = require "live.folders"
 local id_rules = require "live.id_rules"
+local keepers = require "live.keepers"
 local lists = require "sim.base.lists"
 local peers = require "live.peers"
 
@@ -16,6 +17,8 @@ local peers = require "live.peers"
 ---@class live.Choice
 ---@field claim live.Claim
 ---@field root live.Root
+---@field keeps_data boolean whether the program's command names a folder, or this machine has data
+---@field has_keepers boolean whether the bucket says that one of `ids` has data; see live.keepers
 ---@field ids string[] the ids to choose from
 ---@field folders table<string, live.Folder> the local folder of each id, which need not exist
 ---@field holders table<string, live.Holder> the last holder of each id, according to the bucket
@@ -93,7 +96,7 @@ function Choice:acquire(folder, decision)
     return nil, refusal_for(folder.id, outcome, detail)
   end
   local ok, why = folder:write_claim(self.claim.disk, self.claim.bucket.id)
-  if self.root.keeps_data and not ok then
+  if self.keeps_data and not ok then
     return nil, { text = why, is_fatal = true }
   end
   folder:make()
@@ -106,7 +109,7 @@ end
 ---@return live.Folder?
 ---@return live.Refusal?
 function Choice:try(id, is_named)
-  local folder, keeps_data = self.folders[id], self.root.keeps_data
+  local folder, keeps_data = self.folders[id], self.keeps_data
   local is_locked, unwritable = folder:lock(), nil
   if keeps_data and is_locked == nil then -- the folder may be a volume in a read-only directory
     unwritable = folder:why_unwritable()
@@ -122,7 +125,7 @@ function Choice:try(id, is_named)
     folder:unlock()
     return nil, out_of_date(folder, self.holders[id])
   end
-  if keeps_data and not facts.exists then
+  if (keeps_data or self.has_keepers) and not facts.exists then
     folder.replaces = facts.holder.machine
   end
   return self:acquire(folder, decision)
@@ -141,7 +144,7 @@ end
 ---@return live.Folder?
 ---@return live.Refusal?
 function Choice:take_own()
-  local keeps_data, first_refusal = self.root.keeps_data, nil
+  local keeps_data, first_refusal = self.keeps_data, nil
   local all = lists.map(self.ids, function(id) return self:observe(id) end)
   local order, ambiguous = id_rules.own_order(all, keeps_data, self.claim.machine)
   for _, facts in ipairs(order) do
@@ -190,7 +193,8 @@ end
 ---@return live.Folder?
 ---@return live.Refusal?
 function Choice:take_free(formed_size)
-  local cluster = { keeps_data = self.root.keeps_data, size = #self.ids, formed_size = formed_size }
+  local cluster = { keeps_data = self.keeps_data or self.has_keepers, size = #self.ids,
+    formed_size = formed_size }
   local temporary, vacant = nil, {}
   for _, id in ipairs(self:free_order()) do
     local folder, refusal
@@ -202,7 +206,7 @@ function Choice:take_free(formed_size)
       table.insert(vacant, id)
     end
     if folder then
-      folder.is_provisional = cluster.keeps_data
+      folder.is_provisional = true
       return folder
     elseif refusal and refusal.is_fatal then
       return nil, refusal
@@ -245,14 +249,20 @@ function choice.take(claim, ids, root, wanted)
     return nil, why, may_retry
   end
   local self = setmetatable({ claim = claim, root = root, ids = wanted and { wanted } or ids,
-    folders = {}, holders = {} }, Choice)
+    keeps_data = root.keeps_data, folders = {}, holders = {} }, Choice)
   for _, id in ipairs(self.ids) do
     self.holders[id], why = claim:checked_holder(id)
     if why then
       return nil, "JetStream: " .. why, true
     end
     self.folders[id] = folders.of(root, id)
+    self.keeps_data = self.keeps_data or self.folders[id]:has_data()
   end
+  local has_keepers, reason = keepers.any(claim, self.ids, self.holders)
+  if has_keepers == nil then
+    return nil, "JetStream: " .. reason, true
+  end
+  self.has_keepers = has_keepers
   local folder, refusal = self:take(wanted)
   return folder, refusal and refusal.text, refusal and refusal.may_retry
 end

@@ -52,13 +52,13 @@ end
 function Claim:listen()
   local connection = self.cluster.connection
   if not self.is_subscribed then
-    local ok, why = connection:subscribe(self.cluster:subject(self.process .. ".*"))
+    local ok, why = connection:subscribe(self.cluster:private_subject(self.process .. ".*"))
     if not ok then
       return nil, "NATS: " .. why, true
     end
     self.is_subscribed = true
   end
-  local ok, why = connection:send(self.cluster:subject(self.process .. ".echo"), "")
+  local ok, why = connection:send(self.cluster:private_subject(self.process .. ".echo"), "")
   local deadline = machine.now() + ECHO_TIMEOUT
   while ok and not connection:next() do
     ok, why = connection:wait(1), "interrupted"
@@ -122,15 +122,15 @@ function Claim:probe(name, seconds)
   if not name then
     return "gone"
   end
-  local status, _, is_nobody = self.cluster:ask(name, STATUS, seconds or WAIT)
+  local status, _, is_nobody = self.cluster:ask(name, STATUS, seconds or WAIT, true)
   if status then
     return status.state == "draining" and "draining" or "here"
   end
   return is_nobody and "gone" or "silent"
 end
 
--- Whether somebody subscribes to all names, as with `hearsay.>`. Then a holder that is gone looks
--- silent, and only the end of its lease frees its id.
+-- Whether somebody subscribes to all private subjects, as with `>`. Then a holder that is gone
+-- looks silent, and only the end of its lease frees its id.
 ---@return boolean
 function Claim:is_watched()
   return self:probe("nobody.here") == "silent"

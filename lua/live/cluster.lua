@@ -1,21 +1,29 @@
 --- A cluster on real machines, as each of its programs sees it: a connection to NATS, and names.
 --
--- A message to n2 of the cluster demo goes to the subject `hearsay.demo.n2`. It is a line as
--- Maelstrom's nodes write them: `{"src": "n1", "dest": "n2", "body": {..}}`. A request of NATS has
--- only the body, and so has its answer; there the name of the client is the subject on which NATS
--- expects the answer.
+-- The members of a cluster are its nodes and the services such as lin-kv. Each has two subjects, so
+-- that NATS permissions can keep clients from posing as members. For n2 of the cluster demo:
+--
+--     hearsay.demo.n2         the public subject, for clients and outside services
+--     hearsay-nodes.demo.n2   the private subject, for the other members and the hosts
+--
+-- A message is a line as Maelstrom's nodes write them: `{"src": "n1", "dest": "n2", "body": {..}}`.
+-- A request of NATS has only the body, and so has its answer; there the name of the client is the
+-- subject on which NATS expects the answer.
 -- @module live.cluster
 
 local brief = require "hearsay.brief"
 local errors = require "hearsay.errors"
 local json = require "hearsay.json"
+local lists = require "sim.base.lists"
 local live = require "live.core"
 local program = require("sim.engines.live").program
+local services = require "sim.services"
 local system = require "sim.base.system"
 local urls = require "sim.base.urls"
 
 local INBOX = "^_INBOX%." -- where clients of NATS expect an answer
 local OTHER_INBOX = "_INBOX:" -- marks the name of a client that expects it somewhere else
+local PRIVATE = "hearsay-nodes." -- begins each private subject
 local NAME_BYTES = 244 -- the bucket's stream, KV_hearsay-NAME, may have 255
 
 local Cluster = {}
@@ -38,8 +46,8 @@ end
 --- The options of all commands, see sim.options.table.
 cluster.options = {
   { name = "nats", takes = "URL", shown = "nats://127.0.0.1:4222", hide = urls.hide,
-    default = os.getenv("NATS_URL") or "nats://127.0.0.1:4222",
-    help = "NATS servers, separated by commas. NATS_URL sets another default" },
+    parse = urls.without_login, default = os.getenv("NATS_URL") or "nats://127.0.0.1:4222",
+    help = "NATS servers, separated by commas. NATS_URL sets the default, and may have a login" },
   { name = "cluster", takes = "NAME", parse = name, default = "demo",
     help = "Name of the cluster. One server can have several" },
   { name = "creds", takes = "FILE", default = os.getenv("NATS_CREDS"),
@@ -105,18 +113,39 @@ local function checked(subject)
   return live.is_subject(subject) and subject or nil
 end
 
---- The subject of a node, service or client.
+--- The public subject of a node, service or client.
 -- @tparam string id
 -- @treturn string; or nil when NATS can have no such subject
 function Cluster:subject(id)
   return id:find("^[%w_.*-]+$") and checked(("hearsay.%s.%s"):format(self.name, id)) or nil
 end
 
---- Computes the subjects of these ids in advance, since most messages go to them.
+--- The private subject of a member, or of a host's process.
+-- @tparam string id
+-- @treturn string; or nil when NATS can have no such subject
+function Cluster:private_subject(id)
+  return id:find("^[%w_.*-]+$") and checked(("%s%s.%s"):format(PRIVATE, self.name, id)) or nil
+end
+
+--- Whether a subject is private, in this cluster or in another.
+-- @tparam string subject
+-- @treturn boolean
+function cluster.is_private(subject)
+  return subject:sub(1, #PRIVATE) == PRIVATE
+end
+
+--- Whether a name is that of a member. A message on a public subject must not come from one.
+-- @tparam string id
+-- @treturn boolean
+function cluster.is_member(id)
+  return id:find("^n%d+$") ~= nil or lists.contains(services.names, id)
+end
+
+--- Makes `send` use the private subjects of these members. Only a member calls this.
 -- @tparam {string,...} ids
 function Cluster:remember(ids)
   for _, id in ipairs(ids) do
-    self.subjects[id] = self:subject(id)
+    self.subjects[id] = self:private_subject(id)
   end
 end
 
@@ -137,6 +166,8 @@ end
 local NO_SUBJECT = ("a name in NATS has letters, digits, -, _ and ., and its subject at most %d "
   .. "bytes"):format(live.SUBJECT_BYTES)
 
+local FORBIDDEN_INBOX = "a client's inbox cannot begin with $ or " .. PRIVATE
+
 -- Returns as connection:send.
 local function publish(self, dest, line, body)
   if self.subjects[dest] then
@@ -146,6 +177,8 @@ local function publish(self, dest, line, body)
   local subject = inbox and checked(inbox) or not inbox and self:subject(dest)
   if not subject then
     return nil, NO_SUBJECT
+  elseif subject:find("^%$") or cluster.is_private(subject) then
+    return nil, FORBIDDEN_INBOX -- the client would publish there with our permissions
   end
   return self.connection:send(subject, inbox and body or line)
 end
@@ -186,14 +219,18 @@ end
 -- @tparam string id
 -- @tparam table|string body
 -- @tparam number seconds
+-- @tparam[opt] boolean is_private whether to use the private subject
 -- @treturn[1] table body of the reply
 -- @treturn[1] string its text
 -- @treturn[2] nil
 -- @treturn[2] string why there is none
 -- @treturn[2] boolean whether nobody of that name is there
-function Cluster:ask(id, body, seconds)
+function Cluster:ask(id, body, seconds, is_private)
   local text = type(body) == "string" and body or json.encode(body)
   local subject, most = self:subject(id), self.connection:max_payload()
+  if is_private then
+    subject = self:private_subject(id)
+  end
   if not subject then
     return nil, ("cannot ask %s: %s"):format(brief(id), NO_SUBJECT)
   elseif #text > most then

@@ -7,6 +7,8 @@
 -- the bucket that holds the claim. live.host explains these terms. A folder may lack its claim
 -- file: live.id_rules decides whether a host may use it, and the host then writes the file.
 --
+-- Every program finds its folder in the environment variable HEARSAY_DATA.
+--
 -- A program with `--data DIR` keeps its files in DIR, so its folder here stays empty. If that
 -- program is a script and the working directory is read-only, the claim files are in
 -- DIR/.live/CLUSTER instead.
@@ -24,11 +26,11 @@ local system = require "sim.base.system"
 ---@field data_path string where the program's files are: `path`, or where `--data DIR` puts them
 ---@field disk? string the disk id in the claim file
 ---@field bucket? string the bucket id in the claim file
----@field is_provisional? boolean true if the program keeps data, and the host took this id as a
----   free id. The host gives it up if it learns that the cluster has run before
+---@field is_provisional? boolean true if the host took this id as a free id. The host gives it up
+---   if another node's data shows that the cluster has run before
 ---@field replaces? string the machine that last held this id, if this machine had no folder for it
 ---@field passed_over? live.Folder see folders.passed_over
----@field file? file* the claim file, while we have its lock
+---@field file? table the claim file, while we have its lock; see live.files
 local Folder = {}
 Folder.__index = Folder
 
@@ -36,16 +38,22 @@ local folders = {}
 
 ---@class live.Root
 ---@field path string the directory that contains the nodes' folders
----@field keeps_data boolean whether the program stores data, and so must keep its id
+---@field keeps_data boolean whether the program's command names a folder for its data
 ---@field note? string a warning for the log
 ---@field own? string the DIR of `--data DIR`
 ---@field is_script? boolean whether the program keeps each node's files in a folder DIR/ID
+
+---@param path string
+---@return string
+local function absolute(path)
+  return path:find("^/") and path or ("%s/%s"):format(system.run("pwd") or ".", path)
+end
 
 -- Creates a folder, and checks that a file can be written in it.
 ---@param path string
 ---@return string? why the error; nil if the folder is writable
 local function why_unwritable(path)
-  local is_made, why = system.run("mkdir -p -- " .. kinds.quote(path))
+  local is_made, why = live.make_folder(path)
   if is_made then
     local probe = path .. "/.probe"
     local file
@@ -56,8 +64,7 @@ local function why_unwritable(path)
       return nil
     end
   end
-  local shown = path:find("^/") and path or ("%s/%s"):format(system.run("pwd"), path)
-  return ("cannot write to %s: %s"):format(shown, assert(why):match("[^:%s][^:]*$"))
+  return ("cannot write to %s: %s"):format(absolute(path), assert(why):match("[^:%s][^:]*$"))
 end
 
 -- Finds out from a program's arguments where it keeps its data.
@@ -128,7 +135,7 @@ end
 ---@return live.Folder?
 function folders.passed_over(root, ids, named)
   local own = folders.of(root, named)
-  if not root.keeps_data or own:exists() or own:may_have_data() then
+  if own:exists() or own:may_have_data() then
     return nil
   end
   for _, id in ipairs(ids) do
@@ -157,24 +164,24 @@ function Folder:exists()
   return self.disk ~= nil or is_made
 end
 
----@param path string
----@return boolean
-local function has_files(path)
-  return system.is_folder(path) and system.run("ls -A -- " .. kinds.quote(path)) ~= ""
+--- Returns the folder's path in a form that stays right if the program changes its directory.
+---@return string
+function Folder:absolute_path()
+  return absolute(self.path)
 end
 
 --- Returns whether the folder under store/live has files. That proves that the program has run,
 --- since nothing else writes there.
 ---@return boolean
 function Folder:has_data()
-  return has_files(self.path)
+  return live.has_files(self.path)
 end
 
 --- Returns whether the program would find files when it starts. This proves less than has_data,
 --- since anybody may have put files into the DIR of `--data DIR`.
 ---@return boolean
 function Folder:may_have_data()
-  return has_files(self.data_path)
+  return live.has_files(self.data_path)
 end
 
 --- Creates the folder, and checks that a file can be written in it.
@@ -190,13 +197,10 @@ function Folder:lock()
   if self.file then
     return true
   end
-  system.run("mkdir -p -- " .. kinds.quote(self.path:match("^(.*)/")))
-  local file = io.open(self.claim_path, "a")
+  live.make_folder(self.path:match("^(.*)/"))
+  local file = live.lock(self.claim_path)
   if not file then
-    return nil
-  elseif not live.lock(file) then
-    file:close()
-    return false
+    return file
   end
   self.file = file
   self:read_claim()
@@ -225,12 +229,12 @@ function Folder:write_claim(disk, bucket)
     return true
   end
   self.disk, self.bucket = disk, bucket
-  local ok, why = live.rewrite(self.file, json.encode({ disk = disk, bucket = bucket }, true))
+  local ok, why = self.file:replace(json.encode({ disk = disk, bucket = bucket }, true))
   return ok, why and ("%s: %s"):format(self.claim_path, why)
 end
 
 function Folder:make()
-  system.run("mkdir -p -- " .. kinds.quote(self.path))
+  live.make_folder(self.path)
 end
 
 --- Removes the claim file, and the folder if it is empty.

@@ -11,6 +11,8 @@
 --     claim      the record in the bucket that names the holder of an id: a host, and its disk id
 --     disk id    a random name for one copy of a node's data. The claim file beside the data has it
 --     lease      the 2 s in which a host may act as the holder without further proof
+--     keeps data a program keeps data if its command names a folder, or if it has written a file in
+--                the folder that every program is offered (live.keepers)
 --     epoch      the number of a host's connection to NATS. Each reconnect begins a new one
 --     formed     a cluster is formed once all its hosts have met. The bucket records that
 --
@@ -57,6 +59,7 @@
 local children = require "live.child"
 local clusters = require "live.cluster"
 local drains = require "live.drain"
+local keepers = require "live.keepers"
 local leases = require "live.lease"
 local live = require "live.core"
 local machine = require "hearsay.machine"
@@ -85,9 +88,9 @@ function host.new(parts)
   local claim, log, opts = parts.claim, parts.log, parts.opts
   local self = setmetatable({ claim = claim, cluster = claim.cluster, id = claim.id,
     ids = parts.ids, folder = parts.folder, log = log, opts = opts, started_at = machine.now(),
-    lease = leases.new(claim, log), program = programs.new(parts.command, claim, parts.ids, log),
-    services = children.new(clusters.command("services", opts),
-      { name = "NATS_URL", value = opts.nats }),
+    lease = leases.new(claim, log), keeper = keepers.new(claim),
+    program = programs.new(parts.command, parts.folder, claim, parts.ids, log),
+    services = children.new(clusters.command("services", opts), { NATS_URL = opts.nats }),
     cuts = {}, -- node to how many cuts drop its messages
     traffic = 0, active_at = -math.huge }, Host)
   self.relay = relays.new(self)
@@ -198,6 +201,7 @@ function Host:tick(now)
   self.relay:watch()
   self:tend_services(now)
   if self.lease.is_valid then
+    self.keeper:tick(now, self.folder)
     self.peers:tick(now, self.lease.epoch, self.folder)
     local _, why = self.folder:write_claim(self.claim.disk, self.claim.bucket_id)
     if why then
@@ -242,7 +246,8 @@ end
 -- @treturn[2] string why the node ended
 function Host:run()
   local connection, lease, next_tick = self.cluster.connection, self.lease, 0
-  self.failure = select(2, connection:subscribe(self.cluster:subject(self.id)))
+  self.failure = select(2, connection:subscribe(self.cluster:private_subject(self.id)))
+    or select(2, connection:subscribe(self.cluster:subject(self.id)))
   live.catch_signals()
   while not (self.is_over or self.failure) do
     local goes_on, epoch = connection:wait(next_tick == 0 and 0 or 1, self.services.process,

@@ -90,12 +90,12 @@ function Lease:update(now, epoch)
   if self.is_valid and now >= self.next_heartbeat then
     local cluster = self.claim.cluster
     self.next_heartbeat = now + HEARTBEAT
-    cluster.connection:send(cluster:subject(self.claim.id),
+    cluster.connection:send(cluster:private_subject(self.claim.id),
       json.encode({ holder = self.claim.name, at = now }))
   end
 end
 
---- Handles a message on the node's subject if it is a heartbeat. Our own heartbeat renews the
+--- Handles a message on the private subject if it is a heartbeat. Our own heartbeat renews the
 --- lease. Another host's heartbeat makes us check the claim.
 ---@param text string
 ---@return boolean is_heartbeat

@@ -21,7 +21,8 @@ local node = {
     "Runs any program that speaks Maelstrom's protocol. Give the same command on each machine. "
       .. "Each takes a free node id and keeps it. The first start waits for all nodes. The "
       .. "programs also reach lin-kv, seq-kv, lww-kv and lin-tso.",
-    "In the arguments {data} stands for a folder of the node's own, such as store/live/demo/n0.",
+    "The node gets a folder of its own, such as store/live/demo/n0, and a script keeps its data "
+      .. "there. Other programs find it in HEARSAY_DATA, or as {data} in their arguments.",
     "SIGTERM drains the node, ^C ends it at once, and SIGUSR1 goes to the program.",
   },
   examples = {

@@ -13,6 +13,8 @@
 --     takes live_stop   the part wants that request when a drain begins, and replies once the
 --                       program may end
 --
+-- The node itself reports a problem while a log's writes fail (core/node/disk_health.h).
+--
 -- The node's own queue of requests (core/node/admission.h) reports in the same way:
 --
 --     takes live_drain  the queue wants that message when a drain begins, and then refuses the
@@ -21,6 +23,7 @@
 --                       reports `true`
 -- @module live.program
 
+local calls = require "live.calls"
 local children = require "live.child"
 local json = require "hearsay.json"
 local layout = require "cli.layout"
@@ -30,6 +33,7 @@ local measures = require "live.measures"
 local proc = require "live.proc"
 local script_hash = require "live.script_hash"
 local sorted = require "hearsay.sorted"
+local urls = require "sim.base.urls"
 
 -- The seconds in which a program must answer init. A script has no such limit, since it may load
 -- much data, and its watchdog ends it if it hangs.
@@ -48,6 +52,8 @@ local programs = { INIT = "live" } -- the `src` of the host's own messages to th
 ---@field connection table
 ---@field log live.Log
 ---@field measures live.Measures the measures of the program's current run
+---@field calls live.Calls the requests of the program's current run to outside services
+---@field has_opened_log? boolean whether this run of a script has opened a log
 ---@field outages table<string, string> for each part of the script that does not serve, the reason
 ---@field problems table<string, string> for each part that serves but is unhealthy, the problem
 ---@field notes table<string, string> for each healthy part that has a note for the operator, the
@@ -74,14 +80,24 @@ local programs = { INIT = "live" } -- the `src` of the host's own messages to th
 local Program = {}
 Program.__index = Program
 
+-- The program gets its folder, but not the password for NATS.
+---@param folder live.Folder
+---@return table<string, string>
+local function environment(folder)
+  local servers = os.getenv("NATS_URL")
+  return { [live.MEASURES_VARIABLE] = "1", HEARSAY_DATA = folder:absolute_path(),
+    NATS_URL = servers and urls.hide(servers) }
+end
+
 ---@param command string[]
+---@param folder live.Folder
 ---@param claim live.Claim
 ---@param ids string[] the ids of all nodes
 ---@param log live.Log
 ---@return live.Program
-function programs.new(command, claim, ids, log)
+function programs.new(command, folder, claim, ids, log)
   return setmetatable({ id = claim.id, ids = ids, connection = claim.cluster.connection, log = log,
-    child = children.new(command, { name = live.MEASURES_VARIABLE, value = "1" }),
+    child = children.new(command, environment(folder)), calls = calls.new(),
     measures = measures.new(log), outages = {}, has_answered = false, has_run = false, unread = 0,
     read = 0, read_at = 0, problems = {}, notes = {}, lagging = {}, overloads = {}, refused = 0,
     errors = 0 }, Program)
@@ -115,6 +131,7 @@ function Program:start(earlier_count)
     self.has_answered, self.read_at, self.measures = false, machine.now(), measures.new(self.log)
     self.outages, self.problems, self.notes, self.takes_stop = {}, {}, {}, false
     self.lagging, self.overloads, self.takes_drain = {}, {}, false
+    self.calls, self.has_opened_log = calls.new(), false
     self:feed(json.encode({ src = programs.INIT, dest = self.id, body = { type = "init", msg_id = 1,
       node_id = self.id, node_ids = self.ids, max_line = self:max_line(),
       earlier_count = self:is_script() and earlier_count or nil,
@@ -223,6 +240,8 @@ function Program:take_diagnostics()
       self.refused = self.refused + (math.tointeger(tonumber(self.overloads[subject] or "0")) or 0)
     elseif kind == "has" and subject == live.SCRIPT_ERROR and not text then
       self.errors, self.last_error = self.errors + 1, { text = value, at = machine.now() }
+    elseif kind == "has" and subject == live.OPEN_LOG and not text then
+      self.has_opened_log = true
     elseif not (kind == "measure" and self.measures:take(subject, value)) and text then
       self.log:say(text)
     end

@@ -8,6 +8,9 @@
 -- 3 of live.host). If the program cannot take a client's request, the client gets an error. Other
 -- messages that cannot pass are dropped and counted, as on a lossy network.
 --
+-- Only a message on the private subject can come from a node or a service (see live.cluster). On
+-- the public subject, the relay drops a message that claims to, or that answers a request to one.
+--
 -- A message whose type begins with `live_` is for the host, and not for its program. These are
 -- `live_status`, the greeting of live.peers, and the requests of live.faults.
 -- @module live.relay
@@ -26,6 +29,7 @@ local standby = require "live.standby"
 
 local UNSENT_BYTES = 32 << 20 -- clients are refused while more than this waits to be sent to NATS
 local NOT_CHECKED = "the node has not yet checked that it still has its id"
+local NO_MESSAGE = "it is not a message, and has no inbox for a reply"
 
 ---@class live.Relay
 ---@field host table see live.host
@@ -35,6 +39,7 @@ local NOT_CHECKED = "the node has not yet checked that it still has its id"
 ---@field counts table<string, integer> messages and bytes of the program, and refused requests
 ---@field unanswered integer an estimate of the clients' requests that the program has yet to answer
 ---@field is_congested boolean whether more than UNSENT_BYTES wait to be sent to NATS
+---@field private_subject string the subject on which the other members reach this node
 ---@field any_subject string the subject of requests that any ready node may serve
 ---@field takes_any boolean whether the host is subscribed to `any_subject`
 ---@field standby live.Standby
@@ -48,6 +53,7 @@ local relays = {}
 function relays.new(host)
   local self = setmetatable({ host = host, cluster = host.cluster, is_server = {},
     any_subject = host.cluster:subject(clusters.ANY), takes_any = false,
+    private_subject = host.cluster:private_subject(host.id),
     standby = standby.new(host.cluster, host.id, host.ids),
     drops = drops.new(), unanswered = 0, is_congested = false, counts = { received = 0,
       received_bytes = 0, sent = 0, sent_bytes = 0, refused = 0 } }, Relay)
@@ -155,7 +161,7 @@ end
 function Relay:obey(body, client)
   if body.type == "live_status" then
     self:follow_state() -- so that a client can rely on the answer
-    return report.of(self.host)
+    return report.for_clients(self.host)
   elseif not self.host.lease.is_valid then
     return errors.body(errors.new("timeout", NOT_CHECKED))
   end
@@ -175,7 +181,7 @@ function Relay:take_request(text, client)
   elseif body.type:find("^live_") then
     answer = self:obey(body, client)
   else
-    body.msg_id = 1
+    body.msg_id, body.in_reply_to = 1, nil
     local ok, line = pcall(json.encode, { src = client, dest = self.host.id, body = body })
     if ok then
       self:admit(line, client)
@@ -196,39 +202,80 @@ local function has_field(body, name)
   return body:find(name, 1, true) ~= nil and (json.decode(body, false, true) or {})[name] ~= nil
 end
 
--- Handles a message that has no inbox for a reply: a whole message with an envelope, or a
--- heartbeat.
----@param text string
-function Relay:take_envelope(text)
+-- Returns a body as a table if it may be for the host, or else an empty table.
+---@param body string
+---@return table
+local function for_host(body)
+  return body:find('"live_', 1, true) and json.decode(body, false, true) or {}
+end
+
+-- Passes a message that is no client's request to the program, or drops it.
+---@param line string
+function Relay:pass_on(line)
   local host = self.host
-  local src, _, body = live.envelope(text)
-  if not src then
-    if text ~= "" and not host.lease:receive_heartbeat(text) then
-      self.drops:add(host.id, "it is not a message, and has no inbox for a reply")
-    end
-    return
-  elseif host.cuts[src] then
-    return
-  elseif body:find('"live_', 1, true) then
-    local request = json.decode(body, false, true) or {}
-    if request.type == "live_here" then
-      host.peers:receive_greeting(src, request)
-      return
-    elseif type(request.type) == "string" and request.type:find("^live_") then
-      self:obey(request)
-      return
-    end
-  end
-  -- A reply from an outside service is not a client's request, so a draining node still gets it.
-  if not self.is_server[src] and not has_field(body, "in_reply_to") then
-    self:admit(text, src, body)
-    return
-  end
   local why = not host.lease.is_valid and NOT_CHECKED or host.program:why_not(false)
   if why then
     self.drops:add(host.id, why)
   else
-    self:feed(text)
+    self:feed(line)
+  end
+end
+
+--- Handles a message on the private subject: a member's message, a greeting or a heartbeat.
+---@param text string
+function Relay:take_private(text)
+  local host = self.host
+  local src, _, body = live.envelope(text)
+  if not src then
+    if text ~= "" and not host.lease:receive_heartbeat(text) then
+      self.drops:add(host.id, NO_MESSAGE)
+    end
+  elseif not host.cuts[src] then
+    local request = for_host(body)
+    if request.type == "live_here" then
+      host.peers:receive_greeting(src, request)
+    else
+      self:pass_on(text)
+    end
+  end
+end
+
+-- Returns a body's `in_reply_to`, even if escapes hide that name.
+---@param body string
+---@return any # nil if the body is no reply
+local function in_reply_to(body)
+  if not (body:find("in_reply_to", 1, true) or body:find("\\u", 1, true)) then
+    return nil
+  end
+  local value = (json.decode(body, false, true) or {}).in_reply_to
+  return value ~= json.null and value or nil
+end
+
+--- Handles a whole message on the public subject, from a client or an outside service.
+---@param text string
+function Relay:take_public(text)
+  local host = self.host
+  local src, _, body = live.envelope(text)
+  if not src then
+    self.drops:add(host.id, NO_MESSAGE)
+    return
+  elseif clusters.is_member(src) or src == programs.INIT then
+    self.drops:add(host.id, "a message on the public subject claims to come from " .. src)
+    return
+  elseif host.cuts[src] then
+    return
+  end
+  local request, answered = for_host(body), in_reply_to(body)
+  -- We write the envelope anew, since the program might read a second `src` in the client's.
+  local line = ('{"src":%s,"dest":"%s","body":%s}'):format(json.encode(src), host.id, body)
+  if type(request.type) == "string" and request.type:find("^live_") then
+    self:obey(request)
+  elseif not answered then
+    self:admit(line, src, body)
+  elseif host.program.calls:has(answered) then -- a draining node still gets such a reply
+    self:pass_on(line)
+  else
+    self.drops:add(host.id, "it is a reply, but to no request that went to an outside service")
   end
 end
 
@@ -236,21 +283,26 @@ end
 function Relay:take_messages()
   local connection, id = self.cluster.connection, self.host.id
   for text, inbox, subject in connection.next, connection do
-    local line = inbox and live.wrap(text, inbox, id)
+    local is_private = subject == self.private_subject
+    local line = inbox and not is_private and live.wrap(text, inbox, id)
     if self.host.lease.successor then
       return
     elseif line then
       self:admit(line, inbox)
+    elseif is_private and inbox then -- live.status asks for the details
+      connection:send(inbox, json.encode(report.of(self.host)))
+    elseif is_private then
+      self:take_private(text)
     elseif not inbox and subject == self.standby.inbox then
       self.standby:take_answer(machine.now(), text)
       self:follow_state()
     elseif not inbox and subject == self.any_subject then
       self.drops:add(clusters.ANY, "it has no inbox for a reply")
-    elseif not inbox then
-      self:take_envelope(text)
-    elseif inbox:find("[^!-~]") then
+    elseif not inbox and not clusters.is_private(subject) then -- else it is live.claim's echo
+      self:take_public(text)
+    elseif inbox and inbox:find("[^!-~]") then
       self.drops:add(inbox, "an inbox has printable ASCII characters only")
-    else
+    elseif inbox then
       self:take_request(text, clusters.client(inbox))
     end
   end
@@ -313,10 +365,14 @@ end
 
 -- Returns whether a message to a receiver outside the cluster is a request to an outside service,
 -- and not a reply to a client.
+---@param dest string
 ---@param body string
 ---@return boolean
-local function is_call(body)
-  return not body:find('"in_reply_to"', 1, true) and has_field(body, "msg_id")
+local function is_call(dest, body)
+  if clusters.is_client(dest) and body:find('"in_reply_to"', 1, true) then
+    return false -- the usual reply, which we need not decode
+  end
+  return has_field(body, "msg_id") and not in_reply_to(body)
 end
 
 --- Sends a line that the program has written to its receiver.
@@ -332,7 +388,9 @@ function Relay:take_line(line)
     self.host.program:note_sent(body)
   elseif dest == programs.INIT and self.host.program:take_stop_reply(body) then
     return
-  elseif self.unanswered > 0 and not is_call(body) then
+  elseif is_call(dest, body) then
+    self.host.program.calls:add(json.decode(body, false, true).msg_id)
+  elseif self.unanswered > 0 then
     self.unanswered = self.unanswered - 1
   end
   if not lease.is_valid then

@@ -5,6 +5,9 @@ local live = require "live.core"
 local machine = require "hearsay.machine"
 local peers = require "live.peers"
 local proc = require "live.proc"
+local releases = require "live.releases"
+
+local WITHHELD = "only the NATS user of the nodes gets the reason"
 
 local report = {}
 
@@ -35,6 +38,17 @@ local function passed_over(folder)
   return nil
 end
 
+-- Returns whether a script that has started has no file, so that its data is only in memory. We
+-- cannot know that of another program, which may write anywhere.
+---@param host table
+---@return true?
+local function is_in_memory(host)
+  local program = host.program
+  return program:is_script() and program.has_answered and not program.has_opened_log
+    and not host.folder:may_have_data() or nil
+end
+
+--- Returns the whole answer, which goes only to the private subject's users.
 ---@param host table
 ---@return table body
 function report.of(host)
@@ -51,6 +65,7 @@ function report.of(host)
     latest_script_error = program:latest_error(),
     problem = process and program:problem(), note = process and program:note(),
     machine = utf8.len(name) and name or host.claim.machine, pid = pid, release = peers.RELEASE,
+    subjects = releases.SUBJECTS, is_in_memory = is_in_memory(host),
     uptime_seconds = math.floor(machine.now() - host.started_at),
     restarts = math.max(0, program.child.starts - 1),
     received = counts.received, received_bytes = counts.received_bytes,
@@ -61,6 +76,23 @@ function report.of(host)
     host_memory_bytes = proc.memory(pid),
     measures = program.measures:list(), passed_over = passed_over(host.folder),
   }
+end
+
+--- Returns the answer for the public subject. It lacks all texts from the program, since those may
+--- quote a Lua error.
+---@param host table
+---@return table body
+function report.for_clients(host)
+  local body = report.of(host)
+  for _, field in ipairs({ "why", "problem", "note" }) do
+    if body[field] then
+      body[field], body.has_details = WITHHELD, true
+    end
+  end
+  if body.latest_script_error then
+    body.latest_script_error.text, body.has_details = WITHHELD, true
+  end
+  return body
 end
 
 return report

@@ -44,12 +44,17 @@ local function answer(bucket, name, body, is_too_much)
 end
 
 -- Answers a node's message, or the request of a NATS client, which has an inbox and no envelope.
--- Returns nil; or the sender, and why its reply was dropped.
+-- Returns nil; or the receiver of a message that was dropped, and why.
 local function serve(cluster, bucket, request, is_too_much)
   local name, text, inbox = request.subject:match("[^.]*$"), request.text, request.inbox
   local src, _ = inbox and clusters.client(inbox)
   if not inbox then
     src, _, text = live.envelope(text)
+  end
+  if src and clusters.is_private(request.subject) and clusters.is_member(src) then
+    cluster:remember({ src })
+  elseif src and clusters.is_member(src) then
+    return name, "a message on the public subject claims to come from " .. src
   end
   local body = src and value.decode(text)
   if type(body) ~= "table" then
@@ -79,6 +84,9 @@ function services.main(opts)
   end
   local cluster, connection, ok = bucket.cluster, bucket.connection, true
   for _, name in ipairs(names) do
+    if ok then
+      ok, why = connection:subscribe(cluster:private_subject(name), "services")
+    end
     if ok then
       ok, why = connection:subscribe(cluster:subject(name), "services")
     end

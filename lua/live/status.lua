@@ -4,9 +4,11 @@
 local clusters = require "live.cluster"
 local json = require "hearsay.json"
 local kinds = require "sim.base.kinds"
+local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local probes = require "live.probes"
 local releases = require "live.releases"
+local sorted = require "hearsay.sorted"
 local streams = require "live.stream"
 local token = require "live.token"
 local views = require "live.status_views"
@@ -78,6 +80,52 @@ local function ask_all(cluster, seconds)
   return answers, count
 end
 
+-- Replaces the answers from which a host has withheld texts, if our NATS user may use the private
+-- subjects. The inbox is private too, since clients can subscribe to the usual inboxes.
+---@param cluster table
+---@param answers table<string, table> each host's answer, by node id
+---@param seconds number
+local function ask_for_details(cluster, answers, seconds)
+  local connection, inbox = cluster.connection, cluster:private_subject("status." .. token())
+  local ids = lists.filter(sorted.keys(answers), function(id) return answers[id].has_details end)
+  if not ids[1] or not connection:subscribe(inbox) then
+    return
+  end
+  for _, id in ipairs(ids) do
+    connection:send(cluster:private_subject(id), REQUEST, inbox)
+  end
+  local missing, deadline = #ids, machine.now() + seconds
+  while missing > 0 and machine.now() < deadline and connection:wait(1) do
+    for text, _, subject in connection.next, connection do
+      local answer = subject == inbox and read_answer(text)
+      if answer then
+        answers[answer.node_id], missing = answer, missing - 1
+      end
+    end
+    if select(2, connection:server()) then -- the server has denied us the subjects
+      return
+    end
+  end
+end
+
+-- Returns a problem if some hosts do not talk on our subjects, so that the cluster is split.
+---@param nodes table[]
+---@return string?
+local function split_by_subjects(nodes)
+  local ours, others = {}, {}
+  for _, node in ipairs(nodes) do
+    if node.release then
+      table.insert(node.subjects == releases.SUBJECTS and ours or others, node.node_id)
+    end
+  end
+  if ours[1] and others[1] then
+    return ("%s cannot talk to %s, whose release uses other subjects. Stop all nodes, and upgrade "
+      .. "them together; see hearsay help releases#upgrade-a-cluster")
+      :format(table.concat(ours, " "), table.concat(others, " "))
+  end
+  return nil
+end
+
 -- Describes which nodes have which value of a field, as in "A on n0 n1; B on n2". The text is nil
 -- if all nodes agree.
 ---@param nodes table[]
@@ -141,13 +189,14 @@ end
 ---@return live.ClusterStatus
 local function collect(cluster, seconds)
   local answers, count = ask_all(cluster, seconds)
+  ask_for_details(cluster, answers, seconds)
   local nodes, problems = json.array(), json.array()
   for i = 1, count do
     local id = "n" .. i - 1
     local node = answers[id] or { node_id = id, state = "unreachable", is_ready = false }
     if answers[id] then
       node.cluster_size = #node.node_ids
-      node.type, node.node_ids, node.has_run = nil, nil, nil
+      node.type, node.node_ids, node.has_run, node.has_details = nil, nil, nil, nil
     end
     if not node.is_ready then
       table.insert(problems, ("%s is %s%s"):format(id, node.state,
@@ -159,8 +208,10 @@ local function collect(cluster, seconds)
     nodes[i] = node
   end
   local mix, running = differences(nodes, "release")
-  local upgrade
-  if releases.can_mix(running) then
+  local split, upgrade = split_by_subjects(nodes), nil
+  if split then
+    table.insert(problems, 1, split) -- it explains the other problems
+  elseif releases.can_mix(running) then
     upgrade = mix
   else
     table.insert(problems, "mixed releases may lose data: " .. mix)

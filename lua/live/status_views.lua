@@ -97,6 +97,21 @@ local function scripts_of(nodes)
   return lines
 end
 
+---@param nodes table[]
+---@return string? line nil unless some nodes keep their data in memory
+local function in_memory(nodes)
+  local ids = {}
+  for _, node in ipairs(nodes) do
+    if node.is_in_memory then
+      table.insert(ids, node.node_id)
+    end
+  end
+  if ids[2] then
+    return table.concat(ids, " ") .. " have opened no file, and keep their data in memory"
+  end
+  return ids[1] and ids[1] .. " has opened no file, and keeps its data in memory"
+end
+
 ---@param status live.ClusterStatus
 ---@return string
 function views.screen(status)
@@ -119,6 +134,10 @@ function views.screen(status)
     if node.note then
       lines[#lines + 1], gap = ("%s%s notes: %s"):format(gap, node.node_id, node.note), ""
     end
+  end
+  local memory = in_memory(status.nodes)
+  if memory then
+    lines[#lines + 1] = "\n" .. memory
   end
   if status.deployment then
     lines[#lines + 1] = "\na deployment is under way: " .. status.deployment

@@ -245,7 +245,8 @@ describe("the bucket of a cluster", function()
       no_auth_user: a]])
     cluster:boot("a"):said(" runs\n")
     lab.await("a healthy cluster", function()
-      return sh:run("./live status --nats nats://m:m@127.0.0.1:" .. cluster.server.port).status == 0
+      return sh:run(("NATS_URL=nats://m:m@127.0.0.1:%s ./live status"):format(cluster.server.port))
+        .status == 0
     end)
   end)
 

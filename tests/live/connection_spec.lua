@@ -40,7 +40,8 @@ describe("the connection to NATS", function()
     local place = "me:secret@127.0.0.1:" .. lab.serve("plain", "-V --user me --pass secret").port
     for _, words in ipairs({ "tls://%s", "TLS://%s", "nats://%s,tls://%s", "nats://%s" .. CA,
       "wss://%s", "ssl://%s", "nats+tls://%s" }) do
-      local result = sh:run("./live ask n0 '{}' --nats " .. words:format(place, place))
+      local result = sh:run(("NATS_URL=%s ./live ask n0 '{}'%s"):format(
+        words:match("%S+"):format(place, place), words:match(" .*") or ""))
       assert.matches(NO_TLS, result.err, 1, true)
     end
     assert.not_matches("CONNECT", sh:read("plain/log"))
@@ -130,7 +131,8 @@ describe("the connection to NATS", function()
     local other = lab.serve("other", "-V" .. TLS)
     local first = lab.serve_cluster("first", 2,
       "--client_advertise localhost:" .. other.port .. TLS)[1]
-    local result = sh:run("./live ask n0 '{}' --nats tls://me:pw@127.0.0.1:" .. first.port .. CA)
+    local result = sh:run(("NATS_URL=tls://me:pw@127.0.0.1:%s ./live ask n0 '{}'%s")
+      :format(first.port, CA))
     assert.not_matches("CONNECT", sh:read("other/log"))
     assert.matches("SSL", result.err)
   end)
@@ -171,20 +173,21 @@ describe("the connection to NATS", function()
       return sh:write("revoked.conf", ([[
         jetstream { store_dir: "%s" }
         authorization { users = [{ user: client, password: c },
-          { user: host, password: h, permissions: { subscribe: "%s" } }] }
+          { user: host, password: h, permissions: { subscribe: [%s] } }] }
         no_auth_user: client]]):format(sh:path("revoked/js"), subjects))
     end
     local cluster = machines.cluster("revoked", { nodes = 1, program = ECHO,
-      server = "-c " .. permit(">") })
-    local host = cluster:boot("a", "--nats nats://host:h@127.0.0.1:" .. cluster.server.port)
+      server = "-c " .. permit('">"') })
+    cluster.prefix = "NATS_URL=nats://host:h@127.0.0.1:" .. cluster.server.port
+    local host = cluster:boot("a")
     host:said(" runs\n")
     cluster:insist("lin-tso", { type = "ts" })
-    permit("hearsay.>")
+    permit('"hearsay.>", "hearsay-nodes.>"')
     sh:run("kill -HUP " .. cluster.server.pid)
     lab.await("a failure", function()
       return cluster:ask("lin-tso", { type = "ts" }).type == "error"
     end)
-    permit(">")
+    permit('">"')
     sh:run("kill -HUP " .. cluster.server.pid)
     cluster:insist("lin-tso", { type = "ts" })
     assert.not_matches("the server is gone", host:log())
@@ -209,14 +212,15 @@ describe("the connection to NATS", function()
   it("moves to an advertised server with TLS, the password and the given host name", function()
     local servers = lab.serve_cluster("three", 3, "--user me --pass secret" .. TLS)
     local function place(server)
-      return "--nats tls://me:secret@localhost:" .. server.port .. CA
+      return "NATS_URL=tls://me:secret@localhost:" .. server.port
     end
-    local cluster = machines.cluster("moves", { nodes = 1, program = ECHO, on = servers[1] })
-    local host = cluster:boot("a", place(servers[1])):said(" runs\n")
+    local cluster = machines.cluster("moves", { nodes = 1, program = ECHO, on = servers[1],
+      prefix = place(servers[1]) })
+    local host = cluster:boot("a", CA):said(" runs\n")
     lab.stop(servers[1])
     host:said("connected to tls://127.0.0.1:")
     lab.await("a healthy node", function()
-      return sh:run("./live status " .. place(servers[2])).status == 0
+      return sh:run(place(servers[2]) .. " ./live status" .. CA).status == 0
     end)
   end)
 end)

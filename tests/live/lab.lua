@@ -43,6 +43,35 @@ return function(sh)
     return { url = url, port = url:match("%d+$"), pid = pid }
   end
 
+  --- Whether the server knows `sync_interval`, which NATS 2.9 does not.
+  lab.can_sync = not shell.output("nats-server --version"):find("v2.9.", 1, true)
+
+  -- Runs `new nats` in a new folder. Returns the configuration for this server's release, and each
+  -- user's login.
+  function lab.configure(name)
+    sh:run(("mkdir %s && cd %s && %s/sim new nats"):format(name, name, sh.root),
+      { cwd = sh.folder })
+    local text = sh:read(name .. "/nats.conf"):gsub("sync_interval: always", function(line)
+      return lab.can_sync and line or ""
+    end)
+    return text, { node = sh:read(name .. "/node.env"):match("//(.*@)"),
+      client = sh:read(name .. "/client.env"):match("//(.*@)") }
+  end
+
+  -- Starts a server with that configuration. Returns a server as `serve` does for each user, and
+  -- the path of the unchanged configuration as `shipped`.
+  function lab.serve_configured(name)
+    local text, logins = lab.configure(name)
+    local server = lab.serve(name, "-c " .. sh:write(name .. "/test.conf",
+      (text:gsub("nats%-data", sh:path(name .. "/js")))))
+    local found = { shipped = sh:path(name .. "/nats.conf") }
+    for user, login in pairs(logins) do
+      found[user] = { url = server.url:gsub("//", "//" .. login), port = server.port,
+        pid = server.pid }
+    end
+    return found
+  end
+
   -- Starts a cluster of servers with JetStream, and waits until it has a leader.
   function lab.serve_cluster(name, count, options)
     local servers, routes = {}, {}

@@ -35,8 +35,8 @@ describe("./live", function()
   Cluster.__index = Cluster
 
   function Cluster:live(command)
-    return sh:run(("./live %s"):format((command:gsub("^%a+", ("%%0 --nats %s --cluster %s"):format(
-      self.url, self.name)))))
+    return sh:run(("NATS_URL=%s ./live %s"):format(self.url,
+      (command:gsub("^%a+", "%0 --cluster " .. self.name))))
   end
 
   function Cluster:ask(id, body)
@@ -74,7 +74,7 @@ describe("./live", function()
   end
 
   function Cluster:run()
-    self.pid = lab.spawn(("./live node --nats %s --cluster %s --nodes 1 --allow-faults -- %s")
+    self.pid = lab.spawn(("NATS_URL=%s ./live node --cluster %s --nodes 1 --allow-faults -- %s")
       :format(self.url, self.name, "./node " .. script), self.name .. ".out")
     self:await()
   end
@@ -112,10 +112,10 @@ describe("./live", function()
     cluster.url = cluster.server.url
     local filled = sh:write("filled.lua", shell.read("challenges/broadcast_3e.lua") .. [[
       node.on("fill", function()
-        spread:add(("x"):rep(9000))
         for i = 1, 1000 do spread:add(("%099d"):format(i)) end
         return { type = "fill_ok" }
       end)
+      node.on("overfill", function() spread:add(("x"):rep(9000)) end)
       node.on("count", function() return { type = "count_ok", count = #spread.values } end)
       node.on("exit", function() os.exit(1) end)]])
     local function await(id, count)
@@ -125,12 +125,13 @@ describe("./live", function()
     end
     for _, id in ipairs({ "n0", "n1" }) do
       lab.spawn(("./live node --nats %s --cluster rejoin --nodes 2 --id %s --restart -- ./node %s")
-        :format(cluster.url, id, filled), id == "n0" and "rejoin.out" or "rejoin.n1")
+        :format(cluster.url, id, filled .. " durable=false"),
+        id == "n0" and "rejoin.out" or "rejoin.n1")
     end
     await("n0", 0)
     cluster:ask("n0", { type = "fill" })
     await("n1", 1000)
-    cluster:said("a value of 9002 bytes is not sent")
+    assert.equal(12, cluster:ask("n0", { type = "overfill" }).code)
     cluster:live([[ask --timeout 1 n1 '{"type":"exit"}']])
     lab.await("the exit", function() return sh:read("rejoin.n1"):find("status 1") end)
     await("n1", 1000)
@@ -245,10 +246,8 @@ describe("./live", function()
     local cluster = start("secret", "--user me --pass madeup42", "me:madeup42@")
     local store = sh:path("store")
     local command = "./sim test -w echo --time-limit 0.5 --store " .. store .. " --live "
-    local ran = sh:run(command .. cluster.url .. "/secret")
+    local ran = sh:run(("NATS_URL=%s %s%s/secret"):format(cluster.url, command, cluster.server.url))
     assert.equal(0, ran.status, ran.err)
-    assert.equal(0, sh:run(("NATS_URL=%s %s%s/secret"):format(cluster.url, command,
-      cluster.server.url)).status)
     local seen = ran.out .. ran.err .. sh:read("secret.out")
       .. sh:run("ps -A -o ppid= -o args= | grep '^ *" .. cluster.pid .. " '").out
     assert.matches("live services", seen)
@@ -257,7 +256,7 @@ describe("./live", function()
       "me:madeup42@127.0.0.1:1", "nats://madeup42@127.0.0.1:1",
       "nats://me:madeup42,madeup42@127.0.0.1:1" }) do
       for _, failing in ipairs({ command .. url .. "/secret", command .. url,
-        "./live reset --nats " .. url }) do
+        "./live reset --nats " .. url, "NATS_URL=" .. url .. " ./live reset" }) do
         ran = sh:run(failing)
         assert.is_true(ran.status >= 254)
         seen = seen .. ran.err

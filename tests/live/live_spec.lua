@@ -22,8 +22,10 @@ describe("./live", function()
   -- Runs a cluster of three nodes in the background. Their output is in the files h0, h1 and h2.
   local function start(cluster, program, options)
     for i = 0, 2 do
-      lab.spawn(("./live node --nats %s --cluster %s %s -- %s"):format(url, cluster, options or "",
-        program), cluster .. i)
+      lab.spawn(("sh -c 'cd %s && exec %s/live node --nats %s --cluster %s %s -- %s/%s'"):format(
+        sh.folder, sh.root, url, cluster, options or "", sh.root,
+        (program:gsub(" challenges", function() return " " .. sh.root .. "/challenges" end))),
+        cluster .. i)
     end
   end
 
@@ -142,7 +144,7 @@ describe("./live", function()
     local port = serve("safe", ("--user bob --pass secret --tls --tlscert %s --tlskey %s"):format(
       sh:path("cert.pem"), sh:path("key.pem"))):match("%d+$")
     local function reply(place, options)
-      return sh:run(("./live ask n0 '{}' --nats tls://%s:%s %s"):format(place, port, options)).err
+      return sh:run(("NATS_URL=tls://%s:%s ./live ask n0 '{}' %s"):format(place, port, options)).err
     end
     local ca = "--ca " .. sh:path("cert.pem")
     assert.equal("hearsay: there is no n0 in the cluster demo\n", reply("bob:secret@localhost", ca))

@@ -87,7 +87,7 @@ return function(sh, lab)
   end
 
   function Cluster:live(command, words)
-    return sh:run(("./live %s --nats %s %s"):format(command, self.server.url, words or ""))
+    return sh:run(("NATS_URL=%s ./live %s %s"):format(self.server.url, command, words or ""))
   end
 
   function Cluster:ask(id, body)
@@ -105,7 +105,9 @@ return function(sh, lab)
   -- Speaks the protocol of NATS itself, and returns what the server sends up to a pattern,
   -- or up to its `count`th match.
   function Cluster:raw(text, last, count)
-    sh:write("raw", 'CONNECT {"verbose":false}\r\n' .. text .. "PING\r\n")
+    local user, password = self.server.url:match("//(%w+):(%w+)@")
+    sh:write("raw", ("CONNECT %s\r\n%sPING\r\n"):format(
+      json.encode({ verbose = false, user = user, pass = password }), text))
     return sh:run(("timeout 120 bash -c 'exec 3<>/dev/tcp/127.0.0.1/%s; cat %s >&3; "
       .. "grep -a -m %d -B 99999 %s <&3'"):format(self.server.port, sh:path("raw"), count or 1,
       last or "PONG")).out

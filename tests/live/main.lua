@@ -43,7 +43,7 @@ local rows = {
   { "g-set", "./node challenges/g_set.lua", MEMORY },
   { "kafka", DURABLE:format("kafka_5a"), FAULTS, "--time-limit 40", nodes = 1 },
   { "kafka", "./node challenges/kafka_5b.lua", FAULTS },
-  { "kafka", "./node challenges/kafka_5c.lua", MEMORY },
+  { "kafka", "./node --no-disk challenges/kafka_5c.lua", MEMORY },
   { "kafka", "./node --data {data} challenges/variants/kafka_5c_durable.lua", FAULTS },
   { "txn-rw-register", "./node challenges/txn_6a.lua", MEMORY, nodes = 1 },
   { "txn-rw-register", "./node challenges/txn_6b.lua", MEMORY, TXN },

@@ -216,7 +216,7 @@ describe("a host of ./live", function()
     local body = json.encode({ type = "ping", x = ("x"):rep(1000000) })
     cluster:raw(("PUB hearsay.demo.n0 _INBOX.1 %d\r\n%s\r\n"):format(#body, body):rep(20))
     local message = ('{"src":"n0","dest":"n0","body":%s}'):format(body)
-    cluster:raw(("PUB hearsay.demo.n0 %d\r\n%s\r\n"):format(#message, message):rep(20))
+    cluster:raw(("PUB hearsay-nodes.demo.n0 %d\r\n%s\r\n"):format(#message, message):rep(20))
     assert.equal(11, cluster:ask("n0", { type = "ping" }).code)
     local status = cluster:ask("n0", { type = "live_status" })
     assert.same({ false, 4, 3 }, { status.is_ready, status.refused, status.dropped })
@@ -269,6 +269,7 @@ describe("a host of ./live", function()
       '{"src":"c1","dest":"n0","body":{"type":"live_status","msg_id":1e999}}',
       '{"type":"ping","msg_id":"x"}', '{"type":"ping"} x' }) do
       cluster:publish("hearsay.demo.n0", text)
+      cluster:publish("hearsay-nodes.demo.n0", text)
       assert.matches('"type"', cluster:publish("hearsay.demo.n0", text, '_INBOX."\\'))
       assert.matches('"type"', cluster:publish("hearsay.demo.n0", text, "_INBOX.1"))
     end
@@ -547,7 +548,7 @@ describe("a host of ./live", function()
   it("names another release in its log", function()
     local cluster = machines.cluster("mixed", { nodes = 2, program = SCRIPT })
     local host = cluster:boot("a"):said("waits for n1")
-    cluster:publish("hearsay.demo.n0",
+    cluster:publish("hearsay-nodes.demo.n0",
       '{"src":"n1","dest":"n0","body":{"type":"live_here","release":"99.0.0"}}')
     host:said("mixed releases may lose data: n1 runs 99.0.0")
   end)

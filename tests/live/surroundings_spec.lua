@@ -56,14 +56,14 @@ describe("the surroundings of a host:", function()
     for i = 1, 3 do
       lab.stop(routes[i])
     end
+    local shipped, logins = lab.configure("shipped")
     for i = 1, 3 do
-      local text = shell.read("lua/docs/real-machines.md"):match("```yaml\n(.-)```")
-        :gsub("s1", "s" .. i):gsub('"192.0.2.1:6222', '"192.0.2.' .. i .. ":6222")
+      local text = (shipped .. shell.read("lua/docs/real-machines.md"):match("```yaml\n(.-)```"))
+        :gsub("name: s1", "name: s" .. i):gsub('"192.0.2.1:6222', '"192.0.2.' .. i .. ":6222")
         :gsub("192.0.2.(%d):6222", function(k) return "127.0.0.1:" .. routes[tonumber(k)].port end)
-        :gsub("192.0.2.1:", "127.0.0.1:"):gsub("nats%-data", sh:path("manual" .. i))
-        :gsub("[^\n]*remove this line for 2.9", MINOR == 9 and "" or "%0")
+        :gsub("nats%-data", sh:path("manual" .. i))
       servers[i] = lab.serve("manual" .. i, "-c " .. sh:write(i .. ".conf", text))
-      urls[i] = servers[i].url
+      urls[i] = servers[i].url:gsub("//", "//" .. logins.node)
     end
     local cluster = machines.cluster("manual", { nodes = 1, program = SCRIPT,
       on = { url = table.concat(urls, ",") } })
@@ -88,7 +88,7 @@ describe("the surroundings of a host:", function()
   it("a watcher of all subjects does not keep an id from a new host", function()
     local cluster = single("watched")
     local first = cluster:boot("a"):said(" runs\n")
-    subscribe(cluster, "hearsay.>")
+    subscribe(cluster, "hearsay-nodes.>")
     machines.stop({ first }, "INT")
     assert.equal("n0", cluster:boot("b"):id())
   end)

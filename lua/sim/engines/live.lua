@@ -49,12 +49,14 @@ local function run(words)
   return text, why and why:gsub("^hearsay: ", "")
 end
 
---- Finds a cluster: `place`, without passwords, and `nodes`, a list of ids. A kind of option, see
+--- Finds a cluster: `place`, and `nodes`, a list of ids. A kind of option, see
 -- sim.base.kinds. The servers go to ./live in NATS_URL, so that no command line has a password. If
 -- that variable names the same servers already, its passwords count.
 function live.find(place)
   if not place:find("^%a+://.+/[%w_-]+$") then
     return nil, "expected servers and a cluster, as in nats://127.0.0.1:4222/demo"
+  elseif not urls.without_login(place) then
+    return urls.without_login(place)
   elseif not live.program("live") then
     return nil, "there is no " .. program.live
       .. ", since this build did not find the NATS library (libnats-dev)"
@@ -63,7 +65,6 @@ function live.find(place)
   if urls.hide(os.getenv("NATS_URL") or "") ~= servers then
     machine.setenv("NATS_URL", servers)
   end
-  place = urls.hide(place)
   local text, why = run(live.words(place, "ask", "n0", '{"type": "live_status"}'))
   local status = text and json.decode(text)
   if status and not (status.is_ready or status.has_run) then

@@ -94,7 +94,27 @@ describe("the choice of an id in live", function()
     assert.matches("has 5 nodes, .* Give %-%-nodes 5", choose())
     keeps_data = false
     assert.equal("n1", choose())
-    assert.is_false(folder.is_provisional)
+  end)
+
+  it("invariant 6: learns from the bucket that a program keeps data", function()
+    keeps_data = false
+    world:put("formed", "2")
+    world:hold("n0", "d0", "ready")
+    world:hold("n1", "d1")
+    world:put("data.n1", "d1")
+    assert.matches("^the cluster demo has run before, .* one of: n1$", choose())
+    world.failures["get data.n0"] = "timeout"
+    assert.equal("wait: JetStream: timeout", choose())
+    world.failures["get data.n0"] = nil
+    world:hold("n1", "d2") -- that disk has never had data
+    assert.equal("n1", choose())
+  end)
+
+  it("invariant 5: refuses replaced data that no argument names", function()
+    keeps_data = false
+    world:folder("n0", { disk = "d0", data = true })
+    world:hold("n0", "d1")
+    assert.matches("^n0 was replaced, by other", choose("n0"))
   end)
 
   it("refuses when all ids have running holders, and leaves no claim file", function()
@@ -123,7 +143,8 @@ describe("the choice of an id in live", function()
   for _, case in ipairs({
     { "with data", data = true, keeps_data = true, result = "n0 is taken, by other" },
     { "without data", keeps_data = true, result = "n1" },
-    { "of a program that keeps no data", data = true, keeps_data = false, result = "n1" },
+    { "with data that no argument names", data = true, keeps_data = false,
+      result = "n0 is taken, by other" },
   }) do
     it("finds the id of a folder " .. case[1] .. " taken: " .. case.result, function()
       world:folder("n0", { disk = "d0", data = case.data })

@@ -158,7 +158,7 @@ describe("a claim of live", function()
     local claim = world:claim()
     assert.same({ true, 101 }, { claim:listen(), world.now })
     assert.is_true((claim:listen()))
-    assert.same({ "hearsay.demo.my-vm-7-f1.*" }, world.subscriptions)
+    assert.same({ "hearsay-nodes.demo.my-vm-7-f1.*" }, world.subscriptions)
   end)
 
   local LOST = "NATS: a message to this process did not come back"

@@ -53,7 +53,7 @@ describe("the folders of live", function()
     world.folders["store/n0"], world.files["/db/n0/log"] = nil, "data"
     assert.is_nil(passed_over())
     world.files["/db/n0/log"], place.keeps_data = nil, false
-    assert.is_nil(passed_over())
+    assert.equal("n2", passed_over())
   end)
 
   it("keep claim files with the data once they are there", function()

@@ -24,7 +24,7 @@ describe("a host of live", function()
   end
 
   local function greet(body)
-    host.relay:take_envelope(line("n1", "n0", body))
+    host.relay:take_private(line("n1", "n0", body))
     host:tend_program(world.now)
   end
 
@@ -50,8 +50,8 @@ describe("a host of live", function()
     host.program:start()
     local function exchange()
       world.sent, input = {}, {}
-      host.relay:take_envelope(line("n1", "n0", { type = "gossip" }))
-      host.relay:take_envelope(line("c1", "n0", { type = "read" }))
+      host.relay:take_private(line("n1", "n0", { type = "gossip" }))
+      host.relay:take_public(line("c1", "n0", { type = "read" }))
       host.relay:take_line(line("n0", "n1", { type = "gossip" }))
       return { #input, #world.sent }
     end
@@ -133,7 +133,7 @@ describe("a host of live", function()
       host.program:start()
       host.program.has_answered, host.program.takes_stop = true, takes_stop
       function host.program.child.process.close_input() table.insert(input, "end") end
-      host.relay:take_envelope(line("c1", "n0", { type = "read" }))
+      host.relay:take_public(line("c1", "n0", { type = "read" }))
       host.drain = world:require("live.drain").new(world.now, 9)
       host:tend_drain(world.now)
     end
@@ -175,6 +175,22 @@ describe("a host of live", function()
       send("n1", { type = "gossip" })
       assert.equal("init read live_stop", send("live", { type = "live_stop_ok" }))
     end)
+  end)
+
+  it("invariant 6: records in each bucket that its program has written a file", function()
+    local function record(seconds)
+      host.keeper:tick(world.now + seconds, host.folder)
+      return world.values["data.n0"]
+    end
+    assert.is_nil(record(0))
+    world.files["store/n0/log"], world.failures["put data.n0"] = "", "timeout"
+    assert.is_nil(record(0))
+    world.failures["put data.n0"] = nil
+    assert.equal("d1", record(5))
+    world.values["data.n0"] = nil
+    assert.is_nil(record(5))
+    host.claim.bucket.id = "another"
+    assert.equal("d1", record(5))
   end)
 
   it("invariant 6: gives up a provisional id if the cluster has run before", function()

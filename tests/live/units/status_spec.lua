@@ -3,11 +3,12 @@ local worlds = dofile("tests/live/units/world.lua")
 
 describe("live status", function()
   -- Returns its output and exit status. A node that is not listed does not answer.
-  local function status_of(releases, opts)
+  local function status_of(releases, opts, subjects)
     local world, answers, out = worlds.new(), {}, nil
     for id, release in pairs(releases) do
       table.insert(answers, json.encode({ type = "live_status_ok", node_id = id, is_ready = true,
-        node_ids = { "n0", "n1", "n2" }, state = "ready", release = release or nil }))
+        node_ids = { "n0", "n1", "n2" }, state = "ready", release = release or nil,
+        subjects = (subjects or {})[id] }))
     end
     local connection = world.modules["live.core"].connect()
     connection.next = function() return table.remove(answers) end
@@ -45,6 +46,14 @@ describe("live status", function()
     assert.equal(1, status)
     assert.matches("mixed releases may lose data: 0.11.0 on n0", out)
     assert.not_matches("upgrade", out)
+  end)
+
+  it("explains a cluster whose releases talk on different subjects", function()
+    local out, status = status_of({ n0 = "0.18.0", n1 = "0.17.0", n2 = "0.17.0" }, {},
+      { n0 = "hearsay-nodes" })
+    assert.equal(1, status)
+    assert.matches("not healthy:\n  n0 cannot talk to n1 n2, .* Stop all nodes", out)
+    assert.not_matches("under way", out)
   end)
 
   it("does not count an answer without a release", function()

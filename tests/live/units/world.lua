@@ -58,7 +58,7 @@ function Connection:ask(subject, _, seconds)
     return json.encode({ state = {}, cluster = { name = "fake", leader = "s1" }, config = {
       retention = "limits", max_msgs_per_subject = 1, num_replicas = self.world.replicas or 1 } })
   end
-  local presence = self.world.presence[subject:match("^hearsay%.demo%.(.*)")]
+  local presence = self.world.presence[subject:match("^hearsay[%l-]*%.demo%.(.*)")]
   if presence == "silent" then
     self.world:pass(seconds)
     return nil, "timeout"
@@ -113,22 +113,23 @@ local function run(world, command)
   local program, path = command:gsub("'", ""):match("^(%S+).-(%S*)$")
   if program == "pwd" then
     return "/srv"
-  elseif program == "ls" then
-    return has_files(world, path) and "file" or ""
-  elseif program == "rm" then
-    world.folders[path] = nil
-    for file in pairs(world.files) do
-      if parent_of(file) == path then
-        world.files[file] = nil
-      end
-    end
-    return ""
-  elseif not world.folders[path] and not is_writable(world, path) then
-    return nil, "mkdir: Read-only file system"
   end
-  assert(program == "mkdir", command)
-  world.folders[path] = true
+  assert(program == "rm", command)
+  world.folders[path] = nil
+  for file in pairs(world.files) do
+    if parent_of(file) == path then
+      world.files[file] = nil
+    end
+  end
   return ""
+end
+
+local function make_folder(world, path)
+  if not world.folders[path] and not is_writable(world, path) then
+    return nil, "Read-only file system"
+  end
+  world.folders[path] = true
+  return true
 end
 
 local function open(world, path)
@@ -145,6 +146,22 @@ local function open(world, path)
   return file
 end
 
+local function lock(world, path)
+  local file = open(world, path)
+  if not file or world.locks[path] then
+    return file and false
+  end
+  world.locks[path] = file
+  function file.replace(_, text)
+    if world.failures.rewrite then
+      return nil, world.failures.rewrite
+    end
+    world.files[path] = text
+    return true
+  end
+  return file
+end
+
 local function fake_core(world)
   return {
     SUBJECT_BYTES = 900,
@@ -156,17 +173,9 @@ local function fake_core(world)
       local message = json.decode(line)
       return message.src, message.dest, json.encode(message.body)
     end,
-    lock = function(file)
-      world.locks[file.path] = world.locks[file.path] or file
-      return world.locks[file.path] == file
-    end,
-    rewrite = function(file, text)
-      if world.failures.rewrite then
-        return nil, world.failures.rewrite
-      end
-      world.files[file.path] = text
-      return true
-    end,
+    has_files = function(path) return has_files(world, path) end,
+    make_folder = function(path) return make_folder(world, path) end,
+    lock = function(path) return lock(world, path) end,
   }
 end
 
