@@ -310,7 +310,7 @@ test-compatibility: ## check the last release's programs, and stored data of eve
 	@$(MAKE) -s all
 	@. scripts/env && scripts/isolated ./node --lua tests/project/compatibility/releases/main.lua "$(ONLY)"
 
-test-upgrade: ## upgrade clusters of the last release node by node, under load (ONLY=pattern; QUICK=1; OLD=its built tree)
+test-upgrade: ## upgrade clusters of the last release under load (ONLY=pattern; QUICK=1; OLD=its built tree)
 	@scripts/deps build nodejs
 	@$(MAKE) -s all
 	@. scripts/env && old=$(or $(OLD),$$(./node --lua tests/project/compatibility/upgrade/old_tree.lua)) && \

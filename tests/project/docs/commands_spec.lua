@@ -17,10 +17,10 @@ local STAND_INS = { ["echo.rb"] = "challenges/echo_1.lua", ["mine.lua"] = SOLUTI
   ["mine_3b.lua"] = SOLUTION, ["my-go-node"] = SOLUTION, ["my-node.c"] = SOLUTION,
   ["node.py"] = SOLUTION, ["node.jar"] = SOLUTION }
 local ONLY_READ = { "%-%-live", "%-%-wasm", "%-%-merge", "%-%-virtual%-time", "%./hashicorp",
-  "%./libraft", "^hearsay live node .*%-%-nats", '%-%-bin "python', "command %-v", "my%-go%-node",
+  "%./libraft", "^hearsay live node ", '%-%-bin "python', "command %-v", "my%-go%-node",
   " watch ", " serve" }
 local OTHER_TOOLS = { "sudo", "nats-server", "parallel", "git", "go", "cc", "busted", ".ci/run",
-  "pkill" }
+  "pkill", "export" }
 local TESTS = "%./node %-%-lua .*tests/" -- make test and make test-page run these
 local LIMITS = { ["node-count"] = 8, ["time-limit"] = 1, seeds = 1, ["warm-up"] = 1, rate = 20,
   concurrency = 16, ["quiet-time"] = 1 }

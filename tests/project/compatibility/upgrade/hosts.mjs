@@ -9,6 +9,7 @@ import { Cluster } from "./cluster.mjs";
 const LISTEN_MS = 300;
 
 export class Hosts extends Cluster {
+  canMix = false; // the hosts of the last release talk on other subjects
   hosts = new Map(); // by id, those that run
   named = new Set(); // the ids that have a folder, in which a later host must find them
 
@@ -19,7 +20,7 @@ export class Hosts extends Cluster {
     this.url = `nats://127.0.0.1:${this.server.port}`;
   }
 
-  async start(id, { tree, words }) {
+  launch(id, { tree, words }) {
     const options = ["--nats", this.url, "--drain", "1"];
     if (!this.named.has(id)) options.push("--id", id);
     this.named.add(id);
@@ -27,6 +28,10 @@ export class Hosts extends Cluster {
     const host = start(`${tree}/live`, ["node", ...options, "--", ...node], `${this.folder}/${id}`);
     host.ended.then((status) => this.hosts.has(id) && this.fail(`${id}'s host exits: ${status}`));
     this.hosts.set(id, host);
+  }
+
+  async start(id, program) {
+    this.launch(id, program);
     await this.until(async () => {
       const status = await this.ask(id, { type: "live_status" });
       return !status.is_ready && `${id} is not ready: ${JSON.stringify(status)}`;
@@ -49,7 +54,7 @@ export class Hosts extends Cluster {
     let heard = "";
     const socket = net.connect(this.server.port, "127.0.0.1");
     socket.on("data", (data) => (heard += data)).on("error", (error) => this.fail(error.message));
-    socket.write('CONNECT {"verbose":false}\r\nSUB hearsay.demo.* 1\r\n');
+    socket.write('CONNECT {"verbose":false}\r\nSUB *.demo.* 1\r\n');
     await sleep(LISTEN_MS);
     socket.destroy();
     return heard;
@@ -59,6 +64,13 @@ export class Hosts extends Cluster {
     return new Promise((resolve) => {
       const words = ["status", "--nats", this.url];
       execFile("./live", words, (error, out) => resolve(error && error.message + out));
+    });
+  }
+
+  async expectComplaint(text) {
+    await this.until(async () => {
+      const complaint = (await this.complainOfStatus()) || "healthy";
+      return !complaint.includes(text) && `the status says: ${complaint}`;
     });
   }
 

@@ -1,4 +1,5 @@
-// Upgrades clusters of the last release to today's build, node by node, under load: make test-upgrade.
+// Upgrades clusters of the last release to today's build under load: make test-upgrade. Nodes on
+// pipes are upgraded one by one. Hosts on NATS all stop first, as the manual says.
 //
 //     node tests/project/compatibility/upgrade/main.mjs OLD_TREE [PATTERN]
 //
@@ -40,7 +41,9 @@ function runsOf(subject) {
 
 function program(subject, tree, scripts) {
   const [script, ...parameters] = subject.words;
-  return { tree, words: [`${isShipped(subject) ? scripts : NEW}/${script}`, ...parameters] };
+  const options = subject.cannotRestart && tree === NEW ? ["--no-disk"] : [];
+  const file = `${isShipped(subject) ? scripts : NEW}/${script}`;
+  return { tree, words: [...options, file, ...parameters] };
 }
 
 async function perform({ subject, Kind, newScripts }) {
