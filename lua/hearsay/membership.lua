@@ -390,6 +390,9 @@ end
 ---@param options? hearsay.membership.start.options
 ---@return hearsay.membership.View
 function membership.start(options)
+  if node.id then
+    require("hearsay.internal.expect").main_part("membership.start")
+  end
   local self = setmetatable({
     options = take_options("membership.start", OPTIONS, options or {}),
     neighbours = json.array(), passive = json.array(), heard_at = {}, lost = {}, listeners = {},

@@ -91,31 +91,30 @@ local function ids_of(where, ids)
   return ids
 end
 
--- The ids of several such arguments.
-local function all_ids(self, where, first, ...)
+-- Raises unless an id is that of one of the cluster's nodes. Returns the id.
+local function node_id(self, where, id)
+  if not lists.contains(self.ids, id) then
+    expect.that(where, false, ("a node's id, such as %q"):format(self.ids[#self.ids]), id)
+  end
+  return id
+end
+
+-- The ids of several such arguments. It raises on a wrong one before the caller has changed a node.
+local function node_ids(self, where, first, ...)
   local all = lists.append({}, ids_of(where, first))
   for _, more in ipairs({ ... }) do
-    for _, id in ipairs(expect.is_list(more) and more or { more }) do
-      expect.that(where, lists.contains(self.ids, id), "a node's id", id)
-      table.insert(all, id)
-    end
+    lists.append(all, expect.is_list(more) and more or { more })
+  end
+  for _, id in ipairs(all) do
+    node_id(self, where, id)
   end
   return all
 end
 
--- The same, but it raises on a wrong id before the caller has changed any node.
-local function node_ids(self, ...)
-  local ids = all_ids(self, ...)
+-- Raises on an id that neither a node nor a service has, before the caller has changed any link.
+local function check_ids(self, where, ids)
   for _, id in ipairs(ids) do
-    self.world:is_running(id)
-  end
-  return ids
-end
-
--- Raises on an id that nobody has, before the caller has changed any link.
-local function check_ids(self, ids)
-  for _, id in ipairs(ids) do
-    self.world:check_id(id)
+    expect.that(where, pcall(self.world.check_id, self.world, id), "a node's or a service's id", id)
   end
 end
 
@@ -325,6 +324,8 @@ local function check_options(options)
         table.concat(sorted.keys(OPTIONS), ", ")), 3)
     end
   end
+  expect.that("testing.start", not options.strict or options.strict == true,
+    "true or false for strict", options.strict)
   local services = options.services
   local has_none = not services or type(services) == "table" and next(services) == nil
   expect.that("testing.start", has_none or own_services.find(services)[1],
@@ -354,7 +355,8 @@ end
 -- @tparam[opt=0] number options.batch_time milliseconds for which a node may go on taking messages
 --   before it runs its tasks and timers, as on a busy machine
 -- @tparam[opt] integer options.max_line bytes of the longest message between nodes, as --max-line
--- @tparam[opt=false] boolean options.disk sets `node.has_disk`, as on real machines, so that scripts
+-- @tparam[opt=false] boolean options.disk sets `node.has_disk`, as on real machines, so that
+--   scripts
 --   store their data by default. `log.open` works without it too
 -- @tparam[opt] table options.services a list of services that the nodes can call, each from
 --   `service` of sim.workloads
@@ -413,6 +415,7 @@ end
 --- Lets time pass.
 -- @tparam number seconds
 function Nodes:run(seconds)
+  expect.that("nodes:run", tonumber(seconds), "the seconds to run", seconds)
   assert(self.world:run(seconds))
   check(self)
 end
@@ -428,6 +431,7 @@ function Nodes:ask(id, body, timeout)
   if type(body) ~= "table" then
     error("nodes:ask: expected a node's id, and then a body such as { type = \"read\" }", 2)
   end
+  check_ids(self, "nodes:ask", { id })
   local client, reply, err = self.cluster:client(), nil, nil
   local _ <close> = scope.on_exit(function() -- also after an error, or its time-out would end a run
     client:cancel()
@@ -465,6 +469,7 @@ end
 -- @tparam string id
 -- @tparam table body
 function Nodes:tell(id, body)
+  check_ids(self, "nodes:tell", { id or false })
   if not self.stranger then
     self.stranger = "c-stranger"
     self.world:add(self.stranger, "client", function() end)
@@ -476,7 +481,7 @@ end
 -- @tparam string|{string,...} left a node's id, or several
 -- @tparam string|{string,...} right the same
 function Nodes:cut(left, right, ...)
-  expect.that("nodes:cut", not ..., "only two sides", ...)
+  expect.no_more("nodes:cut", "two sides", ...)
   self:cut_one_way(left, right)
   self:cut_one_way(right, left)
 end
@@ -484,11 +489,12 @@ end
 --- Cuts the network in one direction.
 -- @tparam string|{string,...} senders a node's id, or several
 -- @tparam string|{string,...} receivers the same: they no longer get messages from the senders
-function Nodes:cut_one_way(senders, receivers)
+function Nodes:cut_one_way(senders, receivers, ...)
+  expect.no_more("nodes:cut_one_way", "two sides", ...)
   senders, receivers = ids_of("nodes:cut", senders), ids_of("nodes:cut", receivers)
   if senders[1] and receivers[1] then
-    check_ids(self, senders)
-    check_ids(self, receivers)
+    check_ids(self, "nodes:cut", senders)
+    check_ids(self, "nodes:cut", receivers)
   end
   for _, sender in ipairs(senders) do
     for _, receiver in ipairs(receivers) do
@@ -500,8 +506,11 @@ end
 --- Cuts each of these nodes off from all others.
 -- @tparam string ... node ids
 function Nodes:isolate(...)
-  local ids = all_ids(self, "nodes:isolate", ... or {}, select(2, ...))
-  check_ids(self, ids)
+  local ids = {}
+  for _, side in ipairs({ ... }) do
+    lists.append(ids, ids_of("nodes:isolate", side))
+  end
+  check_ids(self, "nodes:isolate", ids)
   for _, alone in ipairs(ids) do
     for _, id in ipairs(self.ids) do
       if id ~= alone then
@@ -513,12 +522,14 @@ end
 
 --- Ends all cuts. Held messages stay held.
 function Nodes:heal(...)
-  expect.that("nodes:heal", not ...,
-    "no argument, since it ends all cuts; to keep one, cut it again afterwards", ...)
+  expect.that("nodes:heal", not ..., "no argument", (...),
+    "It ends all cuts, so repeat those that you want to keep")
   self.world:heal()
 end
 
-local function catch(self, which, src, dest, message_type)
+local function catch(self, where, which, src, dest, message_type, ...)
+  expect.no_more(where, "a sender, a receiver and one type", ...)
+  check_ids(self, where, { src or false, dest or false })
   local number = self.world:hold(src, dest, which, message_type)
   self.holds[number] = ("%s from %s to %s"):format(message_type or "message", src, dest)
   return number
@@ -530,8 +541,8 @@ end
 -- @tparam[opt] string message_type only a message of this type. If a body has a `kind`, that counts
 --   instead
 -- @treturn integer a hold; release it to check that a message was lost
-function Nodes:drop(src, dest, message_type)
-  return catch(self, "drop", src, dest, message_type)
+function Nodes:drop(src, dest, message_type, ...)
+  return catch(self, "nodes:drop", "drop", src, dest, message_type, ...)
 end
 
 --- Holds the next message on a link back until `release`. Later ones overtake it.
@@ -539,8 +550,8 @@ end
 -- @tparam string dest
 -- @tparam[opt] string message_type as for `drop`
 -- @treturn integer the hold
-function Nodes:hold(src, dest, message_type)
-  return catch(self, "first", src, dest, message_type)
+function Nodes:hold(src, dest, message_type, ...)
+  return catch(self, "nodes:hold", "first", src, dest, message_type, ...)
 end
 
 --- Holds all messages on a link back until `release`. They keep their order.
@@ -548,8 +559,8 @@ end
 -- @tparam string dest
 -- @tparam[opt] string message_type as for `drop`
 -- @treturn integer the hold
-function Nodes:hold_all(src, dest, message_type)
-  return catch(self, "all", src, dest, message_type)
+function Nodes:hold_all(src, dest, message_type, ...)
+  return catch(self, "nodes:hold_all", "all", src, dest, message_type, ...)
 end
 
 --- Lets the next message on a link pass, and holds a copy of it back until `release`.
@@ -557,8 +568,8 @@ end
 -- @tparam string dest
 -- @tparam[opt] string message_type as for `drop`
 -- @treturn integer the hold
-function Nodes:hold_copy(src, dest, message_type)
-  return catch(self, "copy", src, dest, message_type)
+function Nodes:hold_copy(src, dest, message_type, ...)
+  return catch(self, "nodes:hold_copy", "copy", src, dest, message_type, ...)
 end
 
 --- Ends a hold, and delivers its messages at once.
@@ -662,7 +673,7 @@ end
 -- @tparam string id
 -- @treturn table array
 function Nodes:files(id)
-  local names = self.world:files(id)
+  local names = self.world:files(node_id(self, "nodes:files", id))
   table.sort(names)
   return names
 end
@@ -673,7 +684,7 @@ end
 -- @tparam[opt] string|boolean bytes the new bytes, or false to remove the file
 -- @treturn ?string the bytes before the change; nil when there is no such file
 function Nodes:file(id, name, bytes)
-  return self.world:file(id, name, bytes)
+  return self.world:file(node_id(self, "nodes:file", id), name, bytes)
 end
 
 -- Empties the world's journal. The console looks at each text too.
@@ -722,14 +733,14 @@ end
 -- @tparam string id
 -- @treturn string
 function Nodes:log(id)
-  return self.world:log(id)
+  return self.world:log(node_id(self, "nodes:log", id))
 end
 
 --- What a node waits for, holds and has counted, as `./node` says it at SIGUSR1, and its variables.
 -- @tparam string id
 -- @treturn string lines for a person
 function Nodes:describe(id)
-  return self.world:describe(id) or id .. " does not run\n"
+  return self.world:describe(node_id(self, "nodes:describe", id)) or id .. " does not run\n"
 end
 
 return testing

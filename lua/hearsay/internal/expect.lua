@@ -15,10 +15,12 @@ end
 ---@param is_right any
 ---@param what string
 ---@param got any
-function expect.that(where, is_right, what, got)
+---@param advice? string a sentence that says what to write instead
+function expect.that(where, is_right, what, got, advice)
   if not is_right then
     local shown = type(got) == "string" and require("hearsay.brief")(got) or type(got)
-    raise(("%s: expected %s, got %s"):format(where, what, shown))
+    raise(("%s: expected %s, got %s%s"):format(where, what, shown,
+      advice and ". " .. advice or ""))
   end
 end
 
@@ -31,6 +33,14 @@ function expect.main_part(where)
     raise(where .. ": expected a call in the script's main part, since a call after init would "
       .. "have no effect")
   end
+end
+
+--- Raises an error if a function has got a further argument, which it would ignore.
+---@param where string
+---@param what string the arguments that the function takes
+---@param ... any the further arguments
+function expect.no_more(where, what, ...)
+  expect.that(where, (...) == nil, "only " .. what, (...))
 end
 
 --- Whether a value looks like a list, judged in O(1) by its first item. A set of hearsay.seen
@@ -59,8 +69,7 @@ end
 ---@param got any
 function expect.nothing(where, module, got)
   if got ~= nil and got ~= module then
-    expect.that(where, false, "no argument, since it starts empty; add or merge values afterwards",
-      got)
+    expect.that(where, false, "no argument", got, "It starts empty, so change it afterwards")
   end
 end
 

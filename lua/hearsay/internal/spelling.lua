@@ -16,29 +16,24 @@ end
 ---@param key any
 ---@return any
 local function look_up(index, object, key)
-  if key == WRONG then
-    refuse()
-  elseif type(index) == "function" then
+  if type(index) == "function" then
     return index(object, key)
   end
   return index and index[key]
 end
 
--- Returns a metamethod `__newindex` that refuses the wrong spelling, and leaves all other fields to
--- the metamethod `newindex`.
+-- Sets a field that an object lacks, as the metamethod `newindex` would.
 ---@param newindex any a table, a function or nil
----@return function
-local function setter(newindex)
-  return function(object, key, value)
-    if key == WRONG then
-      refuse()
-    elseif type(newindex) == "function" then
-      newindex(object, key, value)
-    elseif newindex then
-      newindex[key] = value
-    else
-      rawset(object, key, value)
-    end
+---@param object table
+---@param key any
+---@param value any
+local function store(newindex, object, key, value)
+  if type(newindex) == "function" then
+    newindex(object, key, value)
+  elseif newindex then
+    newindex[key] = value
+  else
+    rawset(object, key, value)
   end
 end
 
@@ -50,6 +45,9 @@ end
 function spelling.guard(object, watcher)
   local index = (watcher or getmetatable(object) or {}).__index
   local function find(methods, key)
+    if key == WRONG then
+      refuse()
+    end
     local found = look_up(index, object, key)
     if type(found) == "function" then
       methods[key] = found -- cache the method, since the library never replaces one
@@ -60,13 +58,19 @@ function spelling.guard(object, watcher)
     __hearsay_data = false,
     __hearsay_watch = watcher and true,
     __index = setmetatable({}, { __index = find }),
-    __newindex = setter(nil),
+    __newindex = function(_, key, value)
+      if key == WRONG then
+        refuse()
+      end
+      rawset(object, key, value)
+    end,
   })
 end
 
---- Guards the object of a policy that the user wrote. The object keeps its metamethods, and
---- `getmetatable` still returns its class. If the policy's `start` has set `neighbors`, the field
---- belongs to the policy. That is refused only if the policy would then miss its graph.
+--- Guards the object of a policy that the user wrote. The guard goes into the object's own
+--- metatable, so the object keeps its class, and other objects of that class are not affected. If
+--- the policy's `start` has set `neighbors`, the field belongs to the policy. That is refused only
+--- if the policy would then miss its graph.
 ---@param object table
 ---@param has_graph boolean whether the library will set `neighbours`
 ---@return table object
@@ -74,16 +78,23 @@ function spelling.guard_own(object, has_graph)
   if has_graph and rawget(object, WRONG) ~= nil then
     refuse()
   end
-  local class, guarded = getmetatable(object), {}
-  for name, value in next, type(class) == "table" and class or {} do
-    guarded[name] = value
+  local class = getmetatable(object) or getmetatable(setmetatable(object, {}))
+  if type(class) ~= "table" then -- the policy hides its metatable
+    return object
   end
-  local index = guarded.__index
-  function guarded.__index(self, key)
+  local index, newindex = rawget(class, "__index"), rawget(class, "__newindex")
+  rawset(class, "__index", function(self, key)
+    if key == WRONG and rawequal(self, object) then
+      refuse()
+    end
     return look_up(index, self, key)
-  end
-  guarded.__newindex, guarded.__metatable = setter(guarded.__newindex), class
-  pcall(setmetatable, object, guarded) -- fails if the policy protects its metatable
+  end)
+  rawset(class, "__newindex", function(self, key, value)
+    if key == WRONG and rawequal(self, object) then
+      refuse()
+    end
+    store(newindex, self, key, value)
+  end)
   return object
 end
 

@@ -14,8 +14,8 @@ local COUNTER = { { type = "add", delta = 7 }, { type = "read" }, "value", 7 }
 local SOLUTIONS = {
   broadcast_3d = BROADCAST, broadcast_3e = BROADCAST, g_counter_4 = COUNTER, pn_counter = COUNTER,
   g_set = { { type = "add", element = 7 }, { type = "read" }, "value", { 7 } },
-  kafka_5a = { { type = "send", key = "k", msg = 7 }, { type = "poll", offsets = { k = 0 } }, "msgs",
-    { k = { { 0, 7 } } } },
+  kafka_5a = { { type = "send", key = "k", msg = 7 }, { type = "poll", offsets = { k = 0 } },
+    "msgs", { k = { { 0, 7 } } } },
   lin_kv = { { type = "write", key = 1, value = 7 }, { type = "read", key = 1 }, "value", 7 },
   txn_list_append = { { type = "txn", txn = { { "append", 1, 7 } } },
     { type = "txn", txn = { { "r", 1, json.null } } }, "txn", { { "r", 1, { 7 } } } },

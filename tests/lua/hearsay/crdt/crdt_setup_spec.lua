@@ -17,7 +17,8 @@ describe("the setup of a replica", function()
   for _, call in ipairs({ "gossip.start(map)", "gossip.start(counter)", 'durable.set("log", seen)',
     'durable.replica("log", map)', 'durable.replica("log", counter)',
     'require("hearsay.swim").start()', 'require("hearsay.gossip").start({ policy = "flood" })',
-    'require("hearsay.gossip").graph("line")', "node.on_init(function() end)" }) do
+    'require("hearsay.gossip").graph("line")', "node.on_init(function() end)",
+    'require("hearsay.membership").start()' }) do
     it("refuses " .. call .. " only after init", function()
       assert.equal("", start(call):log("n0"))
       assert.error_matches(function() start(("node.on_init(function() %s end)"):format(call)) end,

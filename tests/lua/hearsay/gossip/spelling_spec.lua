@@ -50,6 +50,13 @@ describe("a user's policy", function()
       "return { getmetatable(it) == Class, #it, it.neighbours }"))
   end)
 
+  it("can change its class, and does not affect other objects of that class", function()
+    assert.same({ 1, 2 }, result_of(own_policy("", '"line"'), [[
+      local other = setmetatable({}, Class)
+      other.neighbors = other.neighbors or 1
+      return { other.neighbors, setmetatable(it, { __index = { role = 2 } }).role }]]))
+  end)
+
   it("may have a field neighbors of its own, unless it is given a graph", function()
     assert.same({ "n2" }, result_of(own_policy("neighbors = {}", nil),
       'it.neighbors = { "n2" } return it.neighbors'))
