@@ -108,10 +108,11 @@ static int pending(lua_State *L)
   return 1;
 }
 
-/* load_file(path): the function of a Lua file, or nothing if there is none. */
+/* load_file(path, skips_cache): the function of a Lua file, or nothing if there is none. In a
+ * sandbox, a cache has the file as the cluster first read it. */
 static int load_file(lua_State *L)
 {
-  return require_load_file(L, luaL_checkstring(L, 1));
+  return require_load_file(L, luaL_checkstring(L, 1), lua_toboolean(L, 2));
 }
 
 /* shortages(): how often the node has lacked memory, a coroutine, a timer or instructions. */

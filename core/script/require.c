@@ -230,7 +230,7 @@ static int is_below(const char *real_path, const char *folder)
   return strncmp(real_path, real_folder, length) == 0 && (length == 1 || real_path[length] == '/');
 }
 
-int require_load_file(lua_State *L, const char *path)
+int require_load_file(lua_State *L, const char *path, int skips_cache)
 {
   const struct state_data *d = state_data(L);
   const char *extension = strrchr(path, '.');
@@ -250,6 +250,8 @@ int require_load_file(lua_State *L, const char *path)
       path);
     return lua_error(L);
   }
+  if (skips_cache)
+    return luaL_loadfilex(L, path, "t") == LUA_OK ? 1 : lua_error(L);
   const int status = chunks_load(d->chunks, L, path, lua_pushfstring(L, "@%s", path));
   if (status == -1)
     return 0;

@@ -45,10 +45,10 @@ local function from_files()
 end
 
 -- Hashes the script's bytecode, for a script that cannot read its source because it runs in the
--- sandbox or is built into the executable.
+-- sandbox or is built into the executable. A spec may have changed the file since the last start.
 ---@return integer
 local function from_code()
-  local ok, main = pcall(require("hearsay.dispatch").load_file, arg[0])
+  local ok, main = pcall(require("hearsay.dispatch").load_file, arg[0], true)
   return script_hash.of(ok and main and string.dump(main, true) or "", arg, function() end)
 end
 
