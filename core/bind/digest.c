@@ -129,11 +129,61 @@ static int copy(lua_State *L)
   return 1;
 }
 
+/* The stack index of the table in which `clone` maps tables to their copies. It holds nil until a
+ * table contains another, since most values need no such map. */
+enum { CLONES = 2 };
+
+/* Replaces the table at the top of the stack by its clone. Raises. */
+static void clone_top(lua_State *L, int depth_left)
+{
+  const int from = lua_gettop(L), to = from + 1;
+  luaL_checkstack(L, LUA_MINSTACK, NULL);
+  lazy_fill(L, from);
+  lua_createtable(L, (int)lua_rawlen(L, from), 0);
+  if (lua_getmetatable(L, from))
+    lua_setmetatable(L, to);
+  if (!lua_isnil(L, CLONES)) {
+    lua_pushvalue(L, to);
+    lua_rawsetp(L, CLONES, lua_topointer(L, from));
+  }
+  for (lua_pushnil(L); lua_next(L, from) != 0; lua_rawset(L, to)) { // from to key item
+    if (lua_istable(L, -1) && depth_left > 0) {
+      if (lua_isnil(L, CLONES)) {
+        lua_newtable(L);
+        lua_replace(L, CLONES);
+        lua_pushvalue(L, to);
+        lua_rawsetp(L, CLONES, lua_topointer(L, from));
+      }
+      if (lua_rawgetp(L, CLONES, lua_topointer(L, -1)) == LUA_TNIL) {
+        lua_pop(L, 1);
+        clone_top(L, depth_left - 1);
+      } else {
+        lua_replace(L, -2);
+      }
+    }
+    lua_pushvalue(L, -2);
+    lua_insert(L, -2); // from to key key clone
+  }
+  lua_replace(L, from);
+}
+
+/* clone(value): returns a deep copy of any value, with the same metatables and cycles. Tables that
+ * are keys, or deeper than JSON may be, are not copied. */
+static int clone(lua_State *L)
+{
+  lua_settop(L, 1);
+  lua_pushnil(L); // value clones
+  lua_pushvalue(L, 1);
+  if (lua_istable(L, -1))
+    clone_top(L, JSON_WIDE_DEPTH);
+  return 1;
+}
+
 int bind_digest(lua_State *L)
 {
   static const luaL_Reg functions[] = {
-    {"bytes", of_bytes}, {"copy", copy},      {"json", of_json}, {"unordered", of_unordered},
-    {"value", of_value}, {"words", of_words}, {NULL, NULL}};
+    {"bytes", of_bytes},         {"clone", clone},    {"copy", copy},      {"json", of_json},
+    {"unordered", of_unordered}, {"value", of_value}, {"words", of_words}, {NULL, NULL}};
   luaL_newlib(L, functions);
   return 1;
 }
