@@ -24,6 +24,7 @@ local dispatch = {
   explain = nil, -- function(msg): logs why a message has no handler, and returns whether it knows
   all_started_at = math.huge, -- the time from which every node is known to run
   keeps_disks = false, -- whether the host never replaces a disk. Only Maelstrom is known not to
+  is_restart = false, -- from init: the simulator has run this node before
   skips_reloads = nil, -- from init: no trial of `save` and `load`, see sim.diagnosis.reloads
   earlier_count = nil, -- from init: the cluster's last size, if today's nodes are no majority of it
   graphs = nil, -- from init: this node's part of each graph file, see sim.graph.declared
@@ -214,6 +215,7 @@ local function init(msg)
   set_id(id, place - 1, #ids, ids)
   active, dispatch.graphs = until_first_message, msg.body.graphs
   dispatch.skips_reloads, dispatch.earlier_count = msg.body.skips_reloads, msg.body.earlier_count
+  dispatch.is_restart = msg.body.is_restart == true
   if type(msg.body.all_started_in) == "number" then
     dispatch.all_started_at = node.now() + msg.body.all_started_in
   else

@@ -60,6 +60,7 @@ files.internal = {
   "raft.clock", "raft.schedule", "raft.hashes", "raft.shortage", "raft.history", "raft.membership",
   "raft.copies", "raft.handover", "raft.versions", "raft.rescue", "raft.progress",
   "raft.background", "raft.setup", "raft.log_migration", "raft.snapshot_migration",
+  "raft.checkpoints", "raft.stamps", "raft.verdict",
   "crdt.changes", "crdt.delta", "crdt.elements", "crdt.names", "crdt.replica", "crdt.states",
   "crdt.write_time",
   "gossip.graph", "gossip.mismatch", "gossip.policies", "gossip.reconcile",

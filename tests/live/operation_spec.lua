@@ -448,21 +448,22 @@ describe("a host of ./live", function()
     assert.matches('\nhearsay_healthy{cluster="demo"} 0\n', ran.out)
   end)
 
-  it("names Raft nodes whose states differ, which stay ready", function()
+  it("names Raft nodes whose states differ, which stay ready without a majority", function()
     local cluster = machines.cluster("differ", { program = machines.durable("lin_kv")
       :gsub("challenges/lin_kv.lua.*", "tests/lua/fixtures/raft_store.lua") })
     cluster:boot_all({ "a", "b", "c" })
     cluster:insist("n1", { type = "damage", key = "a" })
+    cluster:insist("n2", { type = "damage", key = "b" })
     local ran
     for _ = 1, 120 do
       cluster:insist("n1", { type = "change", op = {} })
       ran = cluster:live("status")
-      if ran.out:find("[n0 n2] [n1]", 1, true) then
+      if ran.out:find("[n0] [n1] [n2]", 1, true) then
         break
       end
       sh:run("sleep 1")
     end
-    assert.matches("reports: raft: the nodes' states differ.*%[n0 n2%] %[n1%]", ran.out)
+    assert.matches("reports: raft: the nodes' states differ.*%[n0%] %[n1%] %[n2%]", ran.out)
     assert.equal(1, ran.status)
     assert.not_matches("unavailable", ran.out)
   end)

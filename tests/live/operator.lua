@@ -114,7 +114,12 @@ function Operator:type(machine, line)
   return "", true
 end
 
--- Runs a step. One that shows output is repeated until it prints that. Returns the output.
+local function says_stop(step, output)
+  return step.stop and output:gsub("%s+", " "):find(step.stop, 1, true)
+end
+
+-- Runs a step. One that shows output is repeated until it prints that, or the report at which the
+-- page says to stop. Returns the output.
 function Operator:take(step, machine)
   local id = machine:match("^n%d$") or "n0"
   if step.interrupts then
@@ -128,6 +133,9 @@ function Operator:take(step, machine)
       output, has_failed = output .. printed, has_failed or not ok
     end
     self.sh:write("step.out", output)
+    if says_stop(step, output) then
+      return output
+    end
     return not has_failed and has_lines(output, ((step.shown or ""):gsub("n0", id))) and output
   end)
 end
@@ -138,7 +146,7 @@ function Operator:follow(page, heading, where)
   for i, step in ipairs(steps_of("lua/docs/" .. page, heading)) do
     for machine in (type(where) == "table" and where[i] or where):gmatch("%S+") do
       local output = self:take(step, machine)
-      if step.stop and output:gsub("%s+", " "):find(step.stop, 1, true) then
+      if says_stop(step, output) then
         return step.stop
       end
     end

@@ -20,13 +20,17 @@ describe("an operator of Raft", function()
   local PROGRAM = machines.NODE .. " --data {data} " .. sh:write("total.lua", [[
     local node = require "hearsay"
     local options = node.parameters({ applies = true, offers = true, snapshot = 1000 }, ...)
-    local total, operations = 0, {}
-    local group = require("hearsay.raft").start { durable = true, snapshot = options.snapshot,
+    local total, operations, group = 0, {}, nil
+    group = require("hearsay.raft").start { durable = true, snapshot = options.snapshot,
       apply = function(body) total = operations[body.type](body.n) end,
       save = function() return total end, load = function(saved) total = saved end, deadline = 4 }
     node.on_init(function() -- a replay must wait for this
       function operations.add(n) return total + n end
-      operations.double = options.applies and function() return 2 * total end
+      function operations.tick() -- changes that never pause prevent a checkpoint
+        group:schedule("tick", 0.1, { type = "tick" })
+        return total
+      end
+      operations.double = options.applies and function() return 2 * operations.tick() end
     end)
     for _, name in ipairs({ "add", options.offers and "double" or nil }) do
       node.on(name, function(msg)
@@ -158,13 +162,14 @@ describe("an operator of Raft", function()
     expect_everywhere(5)
   end)
 
-  it("gets back a field that a rollback has dropped from the snapshot", function()
+  it("lets only a new version drop a field, and gets that field back", function()
     cluster = machines.cluster("rescue", { nodes = 1 })
     local script = sh:write("tags.lua", [[
       local json, node = require "hearsay.json", require "hearsay"
-      local options = node.parameters({ has_tags = true }, ...)
+      local options = node.parameters({ has_tags = true, version = 0 }, ...)
       local tags = {}
       local group = require("hearsay.raft").start { durable = true, snapshot = 1, deadline = 4,
+        version = options.version,
         apply = function(op) tags = op.tags or tags end,
         save = function() return { shop = { tags = options.has_tags and tags or nil } } end,
         load = function(saved) tags = saved.shop.tags or {} end }
@@ -181,22 +186,28 @@ describe("an operator of Raft", function()
         return { type = "rescue_ok", state = json.decode(table.concat(pieces):match("\n(.*)")) }
       end)]])
     hosts = {}
-    local function deploy(parameters)
+    local function restart(parameters)
       machines.stop({ hosts.n0 }, "INT")
       cluster.program = ("%s --data {data} %s %s"):format(machines.NODE, script, parameters)
       hosts.n0 = cluster:boot("n0")
+    end
+    local function deploy(parameters)
+      restart(parameters)
       return cluster:insist("n0", { type = "change" }).tags
     end
     deploy("")
     cluster:insist("n0", { type = "change", tags = { a = "red" } })
-    deploy("has_tags=false")
-    assert.same({}, deploy(""))
-    local index = await_status("n0 notes: .*data of snapshot (%d+) .*\nhealthy\n")
+    restart("has_tags=false")
+    await_status("does not serve.*raise%s+`version`")
+    assert.same({ a = "red" }, deploy(""))
+    deploy("has_tags=false version=1")
+    assert.same({}, deploy("version=1"))
+    local index = await_status("n0 reports: .*data of snapshot (%d+) ")
     local saved = cluster:insist("n0", { type = "rescue", snapshot = index }).state
     cluster:insist("n0", { type = "change", tags = saved.shop.tags })
     assert(os.remove((log_of("n0"):gsub("log$", "rescue"))))
-    assert.same({ a = "red" }, deploy(""))
-    assert.not_matches("notes", await_status(".*\nhealthy\n"))
+    assert.same({ a = "red" }, deploy("version=1"))
+    assert.not_matches("changed the data", await_status(".*\nhealthy\n"))
   end)
 
   it("keeps n0 alone for good, and is not told to start another machine as n0", function()

@@ -1,5 +1,5 @@
 -- Keeps backups of the state in the file raft.rescue, so that an operator can recover data that a
--- changed script or an upgrade has lost.
+-- changed script, an upgrade or a repair has lost.
 --
 -- The file is a hearsay.log. Each backup has its own key, made of its kind and an index of the Raft
 -- log, such as "upgrade 1006". The key's entries are the pieces of the backup's text, in the format
@@ -7,7 +7,10 @@
 -- module never drops a key of any other form.
 
 local dispatch = require "hearsay.dispatch"
+local flow = require "hearsay.flow"
 local journals = require "hearsay.log"
+local snapshot_text = require "hearsay.raft.snapshot_text"
+local text_parts = require "hearsay.internal.text_parts"
 
 local KEPT = 3 -- the maximum number of backups of each kind
 
@@ -26,7 +29,7 @@ local function drop(file, key)
   file:retain(key, (file:last(key) or -1) + 1)
 end
 
--- Drops incomplete and surplus backups of the same kind ("snapshot" or "upgrade") as the backup
+-- Drops incomplete and surplus backups of the same kind, such as "upgrade", as the backup
 -- `new`. It keeps the latest backups. It also keeps the oldest, because a faulty script may have
 -- lost data before all the later backups were made.
 ---@param file hearsay.log.log
@@ -64,6 +67,37 @@ function copies.write(key, next_piece)
     drop_others(file, key)
   end
   assert(file:sync())
+end
+
+-- Returns an iterator over the pieces of a backup: a header with the version, and then the state.
+---@param machine raft.Machine
+---@return fun(): string?
+local function state_pieces(machine)
+  local next_line, offset = machine.state:lines(), 0
+  local line = ('{"version":%d}\n'):format(machine.versions.group) ---@type string?
+  return function()
+    if offset == #line then
+      line, offset = next_line(), 0
+    end
+    local piece = line and text_parts.at(line, offset, flow.limit())
+    offset = offset + #(piece or "")
+    return piece
+  end
+end
+
+--- Writes a backup of the current state, in steps. The machine must be able to read its state.
+---@param machine raft.Machine
+---@param key string
+---@return boolean ok
+---@return any why
+function copies.write_state(machine, key)
+  local loads = machine.loads
+  local _ <close> = setmetatable({}, { __close = function() machine.reader = false end })
+  machine.reader = true
+  return pcall(function()
+    copies.write(key, snapshot_text.in_steps(state_pieces(machine),
+      function() return machine.loads == loads end))
+  end)
 end
 
 --- Whether a backup is gone, which means that the operator has removed the file. Returns false if

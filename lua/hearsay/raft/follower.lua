@@ -6,6 +6,9 @@
 -- has applied. So an ack covers only entries that were compared with this leader's. If those
 -- contradict the state, the server stops using it, and asks for the leader's snapshot. But if the
 -- group has committed that state since this server started, the server ignores the leader instead.
+--
+-- An outvoted server (hearsay.raft.verdict) also asks for the leader's snapshot. That snapshot must
+-- cover its commit index, since an older one could replace entries that it has acked.
 -- @module hearsay.raft.follower
 
 local codec = require "hearsay.raft.codec"
@@ -35,6 +38,7 @@ function follower.start(server)
     term = nil, -- of the leader that the other fields are about
     match = nil, -- the logs are known to agree up to here
     is_contradicted = false, -- it takes only a snapshot
+    snapshot_from = nil, -- it takes only a snapshot that reaches this index, to repair its state
     has_seen_commit = false,
     ignored_term = false,
     draft = nil, -- of its snapshot. Parts of two leaders are never mixed: their texts may differ
@@ -75,8 +79,13 @@ end
 -- Whether nothing is missing before the entries of an append.
 function Follower:agrees(body)
   local log, prev = self.server.log, body.prev_index
-  return not self.is_contradicted
+  return not self.is_contradicted and not self.snapshot_from
     and (prev < log.base or log:has(prev, body.prev_term, body.prev_time_us))
+end
+
+-- Whether an append has a part of a snapshot that this server may install.
+function Follower:has_usable_part(body)
+  return body.part ~= nil and body.prev_index >= (self.snapshot_from or 0)
 end
 
 -- The bytes here of the snapshot that a part belongs to.
@@ -102,7 +111,7 @@ function Follower:take_part(body)
   end
   if part.total > 0 and self:received(body) == part.total then
     self.server:restore(self.draft)
-    self.match, self.is_contradicted = body.prev_index, false
+    self.match, self.is_contradicted, self.snapshot_from = body.prev_index, false, nil
   end
   return true
 end
@@ -114,7 +123,7 @@ function Follower:take(body)
     self:compare(body)
   end
   if not self:agrees(body) then
-    return body.part ~= nil and self:take_part(body)
+    return self:has_usable_part(body) and self:take_part(body)
   end
   local changed = server.log:merge(body.prev_index, body.entries)
   assert(not changed or changed > server.commit, "raft: a leader contradicts a committed entry")
@@ -154,7 +163,11 @@ function Follower:accept_leader(id, body)
   local server = self.server
   if body.term ~= self.term then
     self.term, self.match, self.draft, self.early = body.term, nil, nil, {}
-    self.leader_commit = 0
+    self.leader_commit, self.snapshot_from = 0, nil
+  end
+  local verdict = server.machine.verdict
+  if verdict.is_outvoted and not self.snapshot_from and verdict:wants_state_of(id) then
+    self.snapshot_from, self.match, self.draft = math.max(1, server.commit), nil, nil
   end
   if body.stamp then
     server.requests:set_leader_clock(body.term, body.stamp, body.echo)
@@ -187,7 +200,12 @@ function Follower:ack(body)
   local reply = { type = "raft_appended", version = VERSION,
     script_version = server.machine.setup:ready_version(),
     is_joining = not server.log.vote_barrier or nil }
-  if body.part and not self:agrees(body) then
+  if server.machine.comparison:wants_vote() then
+    reply.wants_vote = true
+  end
+  if self.snapshot_from and not self:has_usable_part(body) then
+    reply.needs_snapshot, reply.snapshot_from = true, self.snapshot_from
+  elseif body.part and not self:agrees(body) then
     reply.received = self:received(body)
   elseif self.is_contradicted then
     reply.needs_snapshot = true

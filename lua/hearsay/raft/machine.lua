@@ -13,6 +13,7 @@
 --     stopped    the state must be replaced before anybody uses it
 -- @module hearsay.raft.machine
 
+local checkpoints = require "hearsay.raft.checkpoints"
 local codec = require "hearsay.raft.codec"
 local comparison = require "hearsay.raft.comparison"
 local digest = require "hearsay.digest"
@@ -26,6 +27,7 @@ local setup = require "hearsay.raft.setup"
 local shortage = require "hearsay.raft.shortage"
 local snapshot_text = require "hearsay.raft.snapshot_text"
 local state = require "hearsay.raft.state"
+local verdict = require "hearsay.raft.verdict"
 local versions = require "hearsay.raft.versions"
 
 local SMALL_SNAPSHOT = 65536 -- bytes
@@ -42,7 +44,9 @@ local MAX_IDLE_POLLS = 3 -- without progress, until a step counts as ended by th
 
 ---@class raft.Machine
 ---@field applied integer The state has the entries up to this index.
+---@field checkpoints raft.Checkpoints
 ---@field comparison raft.Comparison
+---@field verdict raft.Verdict
 ---@field server raft.Server
 ---@field versions raft.Versions
 ---@field setup raft.Setup
@@ -67,7 +71,9 @@ function machine.new(server)
     state = own,
     agreement = node.is_checked
       and require("hearsay.raft.agreement").new(own, server.options.apply),
+    checkpoints = checkpoints.new(server),
     comparison = comparison.start(server),
+    verdict = verdict.new(server),
     sessions = sessions.new(),
     schedule = schedule.new(),
     setup = setup.new(server),
@@ -91,7 +97,7 @@ function machine.new(server)
     retry_after = FIRST_RETRY,
     reader = false, -- whether a snapshot or a comparison reads the state. Only one may
     draft = false, -- of the snapshot that is being written
-    saved = 0, -- the index of the last snapshot that was begun or loaded
+    saved = 0, -- the index of the last snapshot that was begun or loaded, besides checkpoints
     wanted = 0, -- a snapshot of at least this index is due
     applied_bytes = 0, -- of the entries since then
     failed_saves = 0, -- in a row
@@ -153,6 +159,7 @@ function Machine:why_unavailable()
     return ("cannot apply entry %d: %s; %s"):format(self.failed_at, describe(self.failure),
       self:can_retry() and "it tries again" or "restart the node")
   end
+  return self.verdict:why_unavailable()
 end
 
 --- Why snapshots keep failing, if they do.
@@ -324,6 +331,8 @@ function Machine:apply_step()
   end
   if self.phase == "stopped" then
     return
+  elseif changes > 0 then
+    self.checkpoints.changed = self.applied
   end
   self.phase = "ready"
   if self.failure and self.applied >= self.failed_at then
@@ -378,7 +387,14 @@ end
 --- Applies those entries again, to see whether this script can. It neither waits nor writes.
 function Machine:replay()
   local server = self.server
-  while self:has_replay() and self:is_usable() and self.applied < server.log.history.applied do
+  local function goes_on()
+    return self:has_replay() and self:is_usable() and self.applied < server.log.history.applied
+  end
+  if goes_on() then
+    node.log("raft: a changed script applies entries %d to %d again. If its `apply` differs, roll "
+      .. "back before the next write", self.applied + 1, server.log.history.applied)
+  end
+  while goes_on() do
     dispatch.next_slice()
     server.commit, self.comparison.index = math.max(server.commit, self.applied + 1), false
     try_step(self)
@@ -421,33 +437,40 @@ function Machine:end_save(why)
   end
 end
 
--- Writes a snapshot of the state as it is now.
+-- Writes a snapshot, if one is still due.
 function Machine:save()
   dispatch.will_retry()
-  local server, log = self.server, self.server.log
-  if not self:is_snapshot_due() or self.applied <= log.snapshot.index then
-    return
+  if self:is_snapshot_due() and self.applied > self.server.log.snapshot.index then
+    self:write_snapshot(false)
   end
+end
+
+--- Writes a snapshot of the state as it is now. The machine must be able to read its state.
+-- @tparam boolean is_checkpoint whether the entries stay in memory until the next regular snapshot,
+--   so that a follower that was down for a moment needs no snapshot
+function Machine:write_snapshot(is_checkpoint)
+  local server, log = self.server, self.server.log
   local _ <close> = setmetatable({}, { __close = function(_, why) self:end_save(why) end })
   self.reader = true
-  self.saved, self.applied_bytes = self.applied, 0
+  if not is_checkpoint then
+    self.saved, self.applied_bytes = self.applied, 0
+  end
   self.draft = log.snapshots:begin(self.applied, log:term_at(self.applied), self.time_us)
   local head = { sessions = self.sessions:save(), schedule = self.schedule:save(),
     ties = self.schedule.ties, version = self.versions.group > 0 and self.versions.group or nil,
     script = log.history and log.history.script or nil }
   if snapshot_text.write(server, self.draft, head, self.state) then
-    server:compact(self.draft)
+    server:compact(self.draft, is_checkpoint)
     self.first_state, self.failed_saves, self.save_retry_at = false, 0, math.huge
   end
   self:end_save()
 end
 
--- Whether to check that the script has kept the data of the snapshot. The simulator has its own
--- check, a migrated snapshot is not stored in lines, and a script's own `state` allows only one
--- reader.
+-- Whether to check that the script has kept the data of the snapshot. A migrated snapshot is not
+-- stored in lines, and a script's own `state` allows only one reader.
 local function should_check(self, head)
   local log = self.server.log
-  return log.rescue and log.snapshot.index > self.applied and not self.agreement
+  return log.rescue and log.snapshot.index > self.applied
     and not head.is_migrated and (self.state.has_one_part or not self.reader)
 end
 
@@ -522,6 +545,7 @@ function Machine:poll()
   end
   self.setup:poll()
   self.comparison:poll()
+  self.checkpoints:poll()
 end
 
 return machine

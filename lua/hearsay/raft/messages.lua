@@ -49,6 +49,7 @@ local fields = {
   -- Begins a comparison of states, or has the sender's hash: see hearsay.raft.comparison.
   raft_compare = {
     term = "natural", number = "natural", index = "natural", ids = "array", hash = "integer?",
+    is_vote = "boolean?", vote = "integer?", script = "string?", standing = "string?",
   },
 }
 

@@ -1,4 +1,5 @@
--- Recovery of a server that starts with an empty disk.
+-- Recovery of a server that starts without its log: with an empty disk, with no disk, or with a
+-- copy of a log (hearsay.raft.stamps).
 --
 -- The problem. The Raft paper assumes that a server never loses its term, its vote or its log. We
 -- depart from the paper so that an operator can replace a disk and restart the node under the same
@@ -15,7 +16,7 @@
 --
 -- The messages. In a survey, the joining server sends raft_survey to every other server, and
 -- retries until all have answered. Each reply, raft_surveyed, has the sender's term, the position
--- of its last entry, and `is_whole`, which is false if the sender is still recovering too.
+-- of its last entry, and `is_whole`, which is false if the sender has lost its log too.
 --
 -- - For rule 1: a candidate that got the forgotten vote still has that term, or a later one. So the
 --   server adopts the highest term in the replies, and records a vote for itself, which keeps it
@@ -40,9 +41,11 @@
 --   group elects its first leader only once all its servers run.
 -- - If a majority of the servers have not recovered, committed entries may be lost. The server then
 --   logs a warning for the operator, and repeats the survey instead of joining.
--- - A disk that was restored from a backup may also lack acknowledged entries: see Rejoin:check.
+-- - A copy does not count as a lost log there, since an operator has chosen to go on with it. So a
+--   restored group resumes once all its servers run, with the most up-to-date of its logs.
+-- - If a whole disk was restored, only the leader can notice the loss: see Rejoin:check.
 -- - Maelstrom never replaces a disk, and may partition the network before any node can send. So
---   under Maelstrom an empty disk means a new server, which skips the survey (see log.open).
+--   under Maelstrom a server without a log is new, and skips the survey (see log.open).
 
 local background = require "hearsay.raft.background"
 local dispatch = require "hearsay.dispatch"
@@ -79,6 +82,23 @@ local function is_before(a, b)
   return a.term < b.term or a.term == b.term and a.index < b.index
 end
 
+-- Whether this server's log may take part in the group's recovery.
+---@param self raft.Rejoin
+---@return boolean
+local function is_whole(self)
+  return self.server.log.is_copy or self:has_recovered()
+end
+
+-- Says why this server has to join.
+---@param log raft.Log
+---@return string
+local function describe_cause(log)
+  if log.is_copy then
+    return "this log is a copy"
+  end
+  return log.journal and "this disk is new" or "the log is only in memory"
+end
+
 --- Registers the handler for raft_survey, with which a server that has an empty disk asks for our
 --- term and last entry. If this server's own disk is empty, it starts to ask its peers when it
 --- first gets raft_survey, a vote request or an append, or at its first election timeout.
@@ -90,7 +110,7 @@ function rejoin.start(server)
   messages.on("raft_survey", function()
     self:begin()
     local log = server.log
-    local reply = { type = "raft_surveyed", term = server.term, is_whole = self:has_recovered(),
+    local reply = { type = "raft_surveyed", term = server.term, is_whole = is_whole(self),
       last = { term = log:term_at(log:last()), index = log:last() },
       script_version = server.options.version }
     if not server.status:try_sync() then
@@ -152,8 +172,8 @@ local function ask_all(server)
     end
     if node.now() - began >= QUIET and #missing ~= named then
       named = #missing
-      server.rejoin.waits_for = "this disk is new, so this node cannot vote until it has heard "
-        .. "from " .. table.concat(missing, ", ")
+      server.rejoin.waits_for = ("%s, so this node cannot vote until it has heard from %s")
+        :format(describe_cause(server.log), table.concat(missing, ", "))
       node.log("raft: %s", server.rejoin.waits_for)
     end
     answered:wait(server.options.election / 5)
@@ -166,7 +186,7 @@ end
 ---@field term integer The highest term in the replies.
 ---@field last raft.Position The last entry of the most up-to-date log in the replies.
 ---@field incomplete string[] The servers whose logs may lack entries that they have acknowledged.
----  This server is always among them.
+---  This server is among them, unless its log is a copy.
 ---@field best? string The peer with the most up-to-date log, among those that are not incomplete.
 
 -- Asks every peer for its term and last entry, and summarizes the replies. It also records the
@@ -175,7 +195,10 @@ end
 ---@return raft.Survey
 local function survey(server)
   local replies, versions = ask_all(server), server.machine.versions
-  local found = { term = 0, last = { term = 0, index = 0 }, incomplete = { server.id } }
+  local found = { term = 0, last = { term = 0, index = 0 }, incomplete = {} }
+  if not is_whole(server.rejoin) then
+    table.insert(found.incomplete, server.id)
+  end
   for _, id in ipairs(node.peers) do
     local reply = replies[id]
     versions.first = math.min(versions.first, reply.script_version or 0)
@@ -190,6 +213,18 @@ local function survey(server)
     end
   end
   return found
+end
+
+---@param server raft.Server
+---@param found raft.Survey
+local function warn_of_loss(server, found)
+  local remedy = "To begin again with an empty state, stop all nodes, and then start them"
+  if server.log.journal then
+    remedy = "To go on without the changes that only they had, stop all nodes, keep a copy of each "
+      .. ("raft.log, and copy the raft.log of %s to all"):format(found.best or "one backup")
+  end
+  node.log("hearsay: warning raft: %s have lost their data, and they are a majority. %s",
+    table.concat(found.incomplete, ", "), remedy)
 end
 
 -- Asks the peers for their terms and last entries until this server can safely vote again. Then it
@@ -211,10 +246,7 @@ local function join(self)
   while found.term > 0 and #found.incomplete >= server.quorum do
     if not self.has_warned and node.now() - began >= QUIET then
       self.has_warned = true
-      node.log("hearsay: warning raft: %s have lost their data, and they are a majority. To go on "
-        .. "without the changes that only they had, stop all nodes, keep a copy of each raft.log, "
-        .. "and copy %s to all",
-        table.concat(found.incomplete, ", "), "the raft.log of " .. (found.best or "one backup"))
+      warn_of_loss(server, found)
     end
     self.waits_for = table.concat(found.incomplete, ", ") .. " have lost their data"
     node.sleep(server.options.election)

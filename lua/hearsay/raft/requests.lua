@@ -11,6 +11,7 @@
 
 local admission = require "hearsay.raft.admission"
 local codec = require "hearsay.raft.codec"
+local digest = require "hearsay.digest"
 local dispatch = require "hearsay.dispatch"
 local errors = require "hearsay.errors"
 local json = require "hearsay.json"
@@ -127,6 +128,7 @@ end
 function Requests:is_readable(request)
   local machine = self.server.machine
   return request.index and request.index <= machine.applied and machine:is_usable()
+    and not machine.verdict.is_outvoted
 end
 
 -- Forwards a request until it is done or its deadline has passed.
@@ -156,7 +158,11 @@ end
 -- @return the result; or nil and an error
 function Requests:ask(operation, bytes)
   dispatch.note_effect() -- this task may apply entries, which a full memory must not refuse
-  local server, began, trouble = self.server, node.now(), self.server.machine:why_unavailable()
+  local server, began = self.server, node.now()
+  if server.machine.verdict.is_outvoted then
+    server.machine.verdict:await_repair(began + server.timing.request_timeout / 2)
+  end
+  local trouble = server.machine:why_unavailable()
   local may_wait = server.machine.setup:note_request()
   if trouble and not may_wait then
     return nil, errors.new("temporarily_unavailable", "this node " .. trouble)
@@ -293,8 +299,15 @@ end
 --- Ends the change of a client here, once its command is applied.
 function Requests:applied(command, result, err)
   local request = self:find(command)
-  if request then
-    finish(request, result, err)
+  if not request then
+    return
+  elseif self.server.machine.verdict.is_outvoted then
+    finish(request, nil,
+      errors.new("timeout", "the change is in the log, but this node's result may be wrong"))
+  else
+    -- The result may be a part of the state. Later changes must not alter it before the caller
+    -- wakes up, and the caller must not alter the state through it.
+    finish(request, digest.clone(result), err)
   end
 end
 

@@ -2,8 +2,13 @@
 -- recovery of a lost disk, see hearsay.raft.rejoin.)
 --
 -- When a script loads a snapshot that another script wrote, the server calls `save` and compares
--- the result with the snapshot. If they differ, the next snapshot would make the loss permanent. So
--- the server backs the snapshot up (hearsay.raft.copies), warns the operator, and keeps serving.
+-- the result with the snapshot. If the data differs, the server halts its machine. So it neither
+-- serves that state nor saves it, and the earlier script finds its snapshot intact.
+--
+-- The server goes on if the script has a higher version than the snapshot, if the snapshot does not
+-- name its script, or if the order of `pairs` could explain the difference. The next snapshot would
+-- then make any loss permanent. So the server backs the snapshot up (hearsay.raft.copies), and
+-- warns the operator.
 --
 -- The warning is cleared when a script loads that same snapshot without altering it, or when the
 -- server restarts and finds no backup: the operator has removed it, or it could not be written. The
@@ -16,6 +21,7 @@ local json = require "hearsay.json"
 local node = require "hearsay"
 local snapshot_text = require "hearsay.raft.snapshot_text"
 local sorted = require "hearsay.sorted"
+local states = require "hearsay.raft.state"
 
 local KEY = "checked"
 -- For a snapshot with more bytes than this, the warning does not name the field that has changed,
@@ -32,6 +38,7 @@ local MAX_DECODED = 1 << 20
 ---@class raft.Checked
 ---@field index? integer The log index of the snapshot that was checked last.
 ---@field script? string The hash of the script that was running at that check.
+---@field altered? integer The index of the last snapshot whose data that script has surely altered.
 ---@field change? raft.Change The change that the node's status warns about.
 
 ---@class raft.Rescue
@@ -52,7 +59,11 @@ function rescue.read(log)
   local journal = assert(log.journal)
   local last = journal:last(KEY)
   local checked = last and journal:entries(KEY, last, 1)[1][2] or {}
-  return setmetatable({ log = log, checked = checked, stored = json.encode(checked, true) }, Rescue)
+  local stored = json.encode(checked, true)
+  if checked.script ~= assert(log.history).script then
+    checked.altered = nil
+  end
+  return setmetatable({ log = log, checked = checked, stored = stored }, Rescue)
 end
 
 ---@param change raft.Change
@@ -69,6 +80,19 @@ end
 function Rescue:warning()
   local change = self.checked.change
   return change and describe(change), change and change.is_problem
+end
+
+--- Whether the running script has altered the data of any snapshot that it has loaded.
+---@return boolean
+function Rescue:alters_data()
+  return self.checked.altered ~= nil
+end
+
+--- Whether the running script has altered the data of the snapshot at this index.
+---@param index integer
+---@return boolean
+function Rescue:has_altered(index)
+  return self.checked.altered == index
 end
 
 -- Backs up the snapshot if the script has altered its data, and stores the outcome of the check.
@@ -118,21 +142,29 @@ end
 ---@param log raft.Log
 ---@param state raft.State
 ---@param goes_on? fun(): boolean
----@return boolean
+---@return "surely"|"maybe"|false
 local function differs(log, state, goes_on)
-  local next_line, difference, lost_bytes = log.snapshots:lines(log.snapshot), 0, 0
+  local next_line, difference, proof, lost_bytes = log.snapshots:lines(log.snapshot), 0, 0, 0
+  local function add(line, sign)
+    line = states.rounded(line)
+    difference, lost_bytes = difference + sign * state:hash(line), lost_bytes + sign * #line
+    proof = proof + sign * states.tolerant_hash(line)
+  end
   next_line() -- skip the snapshot's header
   for line in snapshot_text.in_steps(next_line, goes_on) do
-    difference, lost_bytes = difference + state:hash(line), lost_bytes + #line
+    add(line, 1)
   end
   collectgarbage() -- free the garbage from `load` first, since `save` allocates as much again
   for line in snapshot_text.in_steps(state:lines(), goes_on) do
-    difference, lost_bytes = difference - state:hash(line), lost_bytes - #line
+    add(line, -1)
+  end
+  if proof ~= 0 then
+    return "surely"
   end
   -- The hash ignores empty tables, so also check whether the text has shrunk. We can compare sizes
   -- only if the state is saved as a single part. With several parts, the total size also depends on
   -- how the state is split.
-  return difference ~= 0 or state.has_one_part and lost_bytes > 0
+  return (difference ~= 0 or state.has_one_part and lost_bytes > 0) and "maybe"
 end
 
 -- Returns the quoted name of the first top-level field in which the state differs from the
@@ -145,7 +177,7 @@ local function changed_field(log, state)
   next_line() -- skip the snapshot's header
   local old, new = json.decode(next_line() or "{}"), json.decode(state:lines()() or "{}")
   local function hash(fields, key)
-    return state:hash(json.encode({ [key] = fields[key] }))
+    return state:hash(states.rounded(json.encode({ [key] = fields[key] })))
   end
   for _, fields in ipairs(type(old) == "table" and type(new) == "table" and { old, new } or {}) do
     for _, key in ipairs(sorted.keys(fields)) do
@@ -156,8 +188,30 @@ local function changed_field(log, state)
   end
 end
 
+-- Returns the quoted name of a field that the script has altered, if that is cheap to find.
+---@param log raft.Log
+---@param state raft.State
+---@return string?
+local function find_field(log, state)
+  if state.has_one_part and log.snapshot.size <= MAX_DECODED then
+    local has_looked, field = pcall(changed_field, log, state)
+    return has_looked and field or nil
+  end
+end
+
+---@param machine raft.Machine
+local function refuse(machine)
+  local log = machine.server.log
+  local field = find_field(log, machine.state)
+  local why = ("does not serve, since a script changed the data of snapshot %d when it loaded "
+    .. "it%s. Run the earlier script, or raise `version` above %d"):format(log.snapshot.index,
+    field and ", in the field " .. field or "", machine.versions.group)
+  node.log("hearsay: warning raft: this node %s", why)
+  machine:halt(why)
+end
+
 --- Checks whether the script has altered the snapshot's data. The machine calls this right after it
---- has loaded the snapshot. Waits for the disk if it writes a backup.
+--- has loaded the snapshot. It may halt the machine. Waits for the disk if it writes a backup.
 ---@param machine raft.Machine
 ---@param writer? string the hash of the script that wrote the snapshot
 ---@param goes_on? fun(): boolean returns false if the load was abandoned; see snapshot_text.read
@@ -178,16 +232,18 @@ function Rescue:check(machine, writer, goes_on)
     node.log("hearsay: warning raft: cannot check whether the script keeps the data of snapshot "
       .. "%d: %s", index, tostring(has_changed))
     return
+  elseif has_changed == "surely" and writer and machine.versions.own <= machine.versions.group then
+    return refuse(machine)
   elseif checked.change and checked.change.index == index then
     checked.change = nil
   end
   checked.index, checked.script = index, script
+  if has_changed == "surely" then
+    checked.altered = index
+  end
   if has_changed then
-    self.found = { index = index, is_problem = machine.server.options.version ~= nil }
-    if state.has_one_part and log.snapshot.size <= MAX_DECODED then
-      local has_looked, field = pcall(changed_field, log, state)
-      self.found.field = has_looked and field or nil
-    end
+    self.found = { index = index, is_problem = machine.server.options.version ~= nil,
+      field = find_field(log, state) }
   end
   if self.report then
     save(self)

@@ -18,9 +18,9 @@
 --     leader         It appends changes, and sends new entries or a heartbeat to each follower in
 --                    numbered rounds. It steps down if no majority acks for an election timeout.
 --
--- A durable server that starts with an empty disk is also "joining", except under Maelstrom. It may
--- have lost votes and entries, so before it votes, it asks all other servers for their terms and
--- the ends of their logs. hearsay.raft.rejoin explains this.
+-- A server that starts without its log, or with a copy, is also "joining", unless it knows that it
+-- is new. It may have lost votes and entries, so before it votes, it asks all other servers for
+-- their terms and the ends of their logs. hearsay.raft.rejoin explains this.
 --
 -- The messages. hearsay.raft.messages has their fields.
 --
@@ -55,8 +55,10 @@
 -- 11. The group's time, which each entry carries, never goes back.
 -- 12. A server answers no client while its state is incomplete: while it loads a snapshot, and
 --     after `apply` has run out of memory.
--- 13. A comparison of states stops no server and refuses no request, whatever it finds.
--- 14. A changed script does not serve if an entry that was applied without a Lua error raises one.
+-- 13. A server answers no client once a majority has outvoted its state, until it has the
+--     majority's. That majority keeps serving.
+-- 14. A changed script does not serve if an entry that was applied without a Lua error raises one,
+--     or if it alters the snapshot that it loads without a higher version.
 -- 15. Entries that a server has appended without a majority of its group never reach that group.
 -- 16. A follower acks only entries that it has compared with those of the current leader.
 -- 17. The group's version rises only when every server's script has the new one, and no script
@@ -87,18 +89,19 @@
 --     follower     handles the leader's appends and snapshots
 --     requests     tracks the requests of this server's clients
 --     admission    refuses requests under overload; send_window paces the admitted changes
---     rejoin       recovers a server that starts with an empty disk
+--     rejoin       recovers a server that starts without its log; stamps detects a copied log
 --     log          stores the term, the vote and the entries; snapshots stores the snapshots
 --     history      records which entries were applied, and which of them raised errors
 --     membership   records the group's ids, to detect a server that was started without them
 --     versions     upgrades the data once every server runs a newer script
 --     rescue       detects a changed script that alters the snapshot that it loads
---     copies       keeps backups of the state for rescue and versions
+--     copies       keeps backups of the state for rescue, verdict and versions
 --     machine      applies the log to the state; sessions detects retried requests
+--     checkpoints  takes snapshots early, so that a changed script applies no entry again
 --     shortage     detects that a call ran out of memory, coroutines or timers
 --     clock        keeps the group's time; schedule holds the operations that are due later
 --     state        encodes the script's state; snapshot_text writes and reads it in steps
---     comparison   reports servers whose states differ
+--     comparison   reports servers whose states differ; verdict repairs an outvoted server
 --     facts        lets the simulator check invariants; agreement lets it compare the replicas
 --     timing       derives the timeouts from round-trip times (RTT)
 --     status       writes log lines, measures and health reports
@@ -317,13 +320,16 @@ end
 --- Discards the entries that this server's new snapshot covers. A leader keeps the entries and the
 --- older snapshots that its followers still need.
 ---@param snapshot raft.Snapshot
-function Server:compact(snapshot)
+---@param keeps_entries? boolean whether the entries are discarded only from the disk
+function Server:compact(snapshot, keeps_entries)
   local keep, oldest = snapshot.index, nil
   if self.replication then
     keep, oldest = self.replication:needs(snapshot)
   end
   self.log:compact(snapshot, oldest)
-  self.log:trim(keep)
+  if not keeps_entries then
+    self.log:trim(keep)
+  end
 end
 
 --- Replaces the log and the state by a snapshot of the leader (section 7).
@@ -338,8 +344,10 @@ function Server:restore(snapshot)
       and self.log.snapshot.index == snapshot.index then -- even if `compact` raised midway
       self.commit = snapshot.index
       self.machine:begin_load()
+      self.machine.verdict:after_install()
     end
   end })
+  self.machine.verdict:before_install()
   if self.log.history then
     self.log.history:rewind(snapshot.index)
   end

@@ -12,6 +12,7 @@ local shortage = require "hearsay.raft.shortage"
 -- A raft.map with fewer bytes than this is always saved as a single part, whatever the order of its
 -- keys.
 local ONE_PART = 64 << 10
+local FLOAT_FORMAT = "%.10g" -- leaves out the digits that rounding errors of a long sum can reach
 local MAX_DEPTH = 3 -- how deep `shared_tables` searches in the result of `save`
 
 ---@class raft.State
@@ -90,6 +91,29 @@ end
 ---@return integer
 function State:hash(line)
   return digest.unordered(line, self.has_one_part and "whole" or self.is_map and "members" or "any")
+end
+
+---@param text string
+---@return string
+local function round(text)
+  return FLOAT_FORMAT:format(tonumber(text))
+end
+
+--- Rounds the floats in a line, since the last digits of a sum depend on the order of `pairs`.
+---@param line string
+---@return string
+function state.rounded(line)
+  dispatch.next_slice(true)
+  return line:find(".", 1, true) and line:gsub("%f[^\0:,%[]%-?%d+%.%d+", round) or line
+end
+
+--- Hashes one line as `hash` does, but ignores all that may differ between equal states: how the
+--- values are grouped into parts and rows, and the last digits of floats. A server acts only on a
+--- difference in this hash.
+---@param line string
+---@return integer
+function state.tolerant_hash(line)
+  return digest.unordered(state.rounded(line), "any")
 end
 
 -- Compares the results of two calls of `save`, and finds the tables that are the same object at the

@@ -8,10 +8,8 @@
 local codec = require "hearsay.raft.codec"
 local copies = require "hearsay.raft.copies"
 local dispatch = require "hearsay.dispatch"
-local flow = require "hearsay.flow"
 local node = require "hearsay"
 local snapshot_text = require "hearsay.raft.snapshot_text"
-local text_parts = require "hearsay.internal.text_parts"
 
 ---@class raft.Versions
 ---@field server raft.Server
@@ -105,22 +103,6 @@ function Versions:describe_wait()
   end
 end
 
--- Returns an iterator over the pieces of a backup: a header with the version, and then the state.
----@param self raft.Versions
----@return fun(): string?
-local function state_pieces(self)
-  local next_line, offset = self.server.machine.state:lines(), 0
-  local line = ('{"version":%d}\n'):format(self.group) ---@type string?
-  return function()
-    if offset == #line then
-      line, offset = next_line(), 0
-    end
-    local piece = line and text_parts.at(line, offset, flow.limit())
-    offset = offset + #(piece or "")
-    return piece
-  end
-end
-
 -- Backs up the state while the machine waits before the upgrade entry at `index`. A failed backup
 -- is logged, and does not prevent the upgrade.
 ---@param self raft.Versions
@@ -131,13 +113,7 @@ local function copy_state(self, index)
   if self.copied == index or machine.applied ~= index - 1 or not machine:can_read_state() then
     return
   end
-  local loads = machine.loads
-  local _ <close> = setmetatable({}, { __close = function() machine.reader = false end })
-  machine.reader = true
-  local ok, why = pcall(function()
-    copies.write(key, snapshot_text.in_steps(state_pieces(self),
-      function() return machine.loads == loads end))
-  end)
+  local ok, why = copies.write_state(machine, key)
   self.copied = index
   if ok then
     node.log('raft: %s has the state of version %d, as "%s"', copies.FILE, self.group, key)

@@ -248,7 +248,7 @@ function Cluster:ask_all(body_for, timeout, checks)
 end
 
 -- `all_started_in` is an upper bound of the seconds until the last node gets its init; default 0.
-function Cluster:init_one(id, done, all_started_in)
+function Cluster:init_one(id, done, all_started_in, is_restart)
   self.starting = self.starting + 1
   local body = { type = "init", node_id = id, node_ids = self.ids_for(id) }
   if self.graph_files[1] and self.is_script(id) then
@@ -258,6 +258,7 @@ function Cluster:init_one(id, done, all_started_in)
     body.max_line = self.max_line -- see hearsay.flow
     body.all_started_in = all_started_in or 0 -- see node.all_started
   end
+  body.is_restart = self.is_script(id) and is_restart or nil -- see hearsay.raft.log
   body.skips_reloads = self.is_script(id) and self.opts.skips_reloads or nil
   for name, value in pairs(self.servers and self.servers.init_fields[id] or {}) do
     body[name] = value
@@ -296,7 +297,7 @@ function Cluster:restart(id)
       self.has_repeated_setup = true
       self:ask(id, self.setup(id), INIT_TIMEOUT, nil, function() end)
     end
-  end)
+  end, nil, true)
 end
 
 --- Sends init to each node when it starts, and waits for init_ok, and for servers until they are

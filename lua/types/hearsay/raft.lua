@@ -80,8 +80,8 @@
 ---**Faults.** The group survives lost, duplicated and reordered messages, pauses, wrong clocks and
 ---partitions. If a majority of the nodes can reach each other, they resume within about two
 ---election timeouts. With `durable`, the group also survives crashes of any number of nodes, and
----the loss of less than half of the disks: see `hearsay help live`. Without `durable`, never
----restart a killed node, since it has forgotten its votes and entries.
+---the loss of less than half of the disks: see `hearsay help live`. A node that restarts
+---without its log, or with a copy of one, hears from all other nodes before it votes again.
 ---
 ---**Overload.** A node at once refuses a request that could not finish within `deadline`. If disk
 ---syncs or round trips are slow, it raises `election` and `deadline` by itself, up to 10 s. A node
@@ -99,25 +99,28 @@
 ---any node back. Afterwards a script of a lower version refuses to start. A new group upgrades from
 ---version 0 at its first entry. `hearsay help operations` has an example.
 ---
----A durable node also checks a changed script in two ways. It refuses to serve if an entry that it
----had applied without a Lua error now raises one, so let `apply` raise for an unknown operation.
----And a real node warns if `save` does not return the data that `load` has just got. The file
----`raft.rescue` has a copy of that data, and of the state before an upgrade.
+---A durable node takes a snapshot when it stops and when changes pause, so that a new script does
+---not apply old entries again. It also checks a changed script in two ways. It refuses to serve if
+---an entry that it had applied without a Lua error now raises one, so let `apply` raise for an
+---unknown operation. And it refuses if `save` does not return the data that `load` has just got,
+---unless the script has a higher version than that data.
 ---
 ---**Comparing replicas.** All nodes must compute the same state. The simulator compares their
 ---results and states. It also calls `save` and `load` and takes snapshots early in a run, so that a
----short test finds bugs in them. Real nodes compare their whole states periodically. They report a
----difference, and keep serving.
+---short test finds bugs in them. Nodes compare their whole states periodically, and report a
+---difference. If a majority agrees on another state, a node stops serving, copies its state to the
+---file `raft.rescue`, and loads the majority's. So keep caches out of what `save` returns.
 ---
 ---Since `pairs` has no fixed order, real nodes ignore the order of keys, of list items, and of the
 ---words in a string (separated by spaces or `,;:|&=`). They do not notice an extra empty table,
 ---unless it is a value in a hearsay.raft.map. With a custom `state`, they also miss values that are
 ---swapped between the rows of a list, or within a string.
 ---
----Two styles of saving cause false reports. One is a `save` that numbers, concatenates or truncates
----rows in the order of `pairs`: sort the rows first. The other is a custom `state` that repeats a
----label such as `kind = "users"` in each part: make the label a key, as in `{ users = { alice = 100
----} }`.
+---A node reports, but never acts on, values that are only swapped between rows, or floats that
+---agree in ten digits. Two styles of saving cause false differences. One is a `save` that numbers,
+---sums, concatenates or truncates rows in the order of `pairs`: sort the rows first. The other is a
+---custom `state` that repeats a label such as `kind = "users"` in each part: make the label a key,
+---as in `{ users = { alice = 100 } }`.
 ---
 ---**Large states.** A node handles no messages while it encodes the result of `save`. If that takes
 ---over half of `election`, it compares its state only once per snapshot. For more than a few
@@ -168,7 +171,7 @@ local a_server = {}
 ---Submits an operation, and waits for its result. The group applies it at most once, even if
 ---messages are resent. Call it in a handler or another coroutine.
 ---@param operation any what `apply` gets: any JSON value, but not nil
----@return any|any # what `apply` returned, or true if that was nothing; or nil
+---@return any|any # a copy of what `apply` returned, or true if that was nothing; or nil
 ---@return hearsay.errors.err|nil # the error of `apply`; temporarily_unavailable if the change will never be made, as under overload; timeout if it may still be made; or malformed_request if no message can carry the operation
 function a_server:change(operation) end
 

@@ -28,7 +28,7 @@ end
 
 describe("a damaged Raft node", function()
   for kind, victim in pairs({ map = "n0", tables = "n1", plain = "n2", parts = "n1" }) do
-    it("invariant 13: serves, and is reported until it is replaced: " .. kind, function()
+    it("invariant 13: is reported and repaired: " .. kind, function()
       local nodes = start({ kind = kind }, false)
       for key in ("abcdef"):gmatch(".") do
         assert(nodes:ask("n0", write(key, "right")))
@@ -40,13 +40,8 @@ describe("a damaged Raft node", function()
         assert.matches("states differ[^\n]*%[" .. victim .. "%]", nodes:log(id))
         assert(nodes:ask(id, write("b", id)))
       end
-      nodes:kill(victim)
-      nodes:run(25)
-      assert.not_matches("agree again", logs(nodes))
-      nodes:file(victim, "raft.log", false)
-      nodes:start(victim)
-      nodes:run(25)
-      assert.equal(2, select(2, logs(nodes):gsub("agree again", "")))
+      nodes:run(3)
+      assert.equal(3, select(2, logs(nodes):gsub("agree again", "")))
       assert.same({ "right", "right", "right" }, read_all(nodes, "a"))
     end)
   end
@@ -89,7 +84,7 @@ describe("a changed script, deployed node by node under load,", function()
     assert.not_matches("differ", logs(nodes))
   end)
 
-  it("invariant 13: is reported, and serves, if it changes an old operation", function()
+  it("invariant 13: is reported, and serves in the end, if it changes an operation", function()
     local nodes = start({ snapshot = 50, changes_write = true }, false)
     deploy(nodes)
     nodes:run(20)

@@ -15,10 +15,12 @@ local RUN = [[: >out; (cat; for i in $(seq 600); do grep -q '"in_reply_to":2' ou
 
 local rescue = {}
 
--- Starts the node for the n-th time, with these fields, and adds values. Returns the reply.
-local function start(release, side, n, fields)
+-- Starts the node for the n-th time, with these fields, and adds values. Returns the reply. A
+-- script that drops a field needs a higher version.
+local function start(release, side, n, fields, version)
+  local script = shell.read(SCRIPT):gsub("FIELDS = {}", ("FIELDS = { %s }"):format(fields))
   shell.write(release.folders[side] .. "/forgetful.lua",
-    (shell.read(SCRIPT):gsub("FIELDS = {}", ("FIELDS = { %s }"):format(fields))))
+    (script:gsub("VERSION = nil", "VERSION = " .. tostring(version))))
   local request = { type = "add", msg_id = 2, first = (n - 1) * STEP + 1, last = n * STEP,
     copies = n > 1 }
   local out = release:output(side, RUN,
@@ -52,11 +54,11 @@ function rescue.read(release)
   release:output("old", "cp -R data " .. shell.quote(release.folders.new))
   local old = release:noted("copies")
   release:same(old, start(release, "new", 3, '"a", "b"').copies, "copies")
-  local copies = start(release, "new", 4, '"a"').copies
+  local copies = start(release, "new", 4, '"a"', 1).copies
   release:same(old, copies, "copies beside a new one")
-  release:expect(count(copies) == 2, "raft.rescue has %d copies, not 2", count(copies))
-  release:same(copies, start(release, "new", 5, '"a"').copies, "copies after a restart")
-  return "the copy of a snapshot is whole, and a second one joins it"
+  release:expect(count(copies) == 3, "raft.rescue has %d copies, not 3", count(copies))
+  release:same(copies, start(release, "new", 5, '"a"', 1).copies, "copies after a restart")
+  return "the copy of a snapshot is whole, and those of a new version join it"
 end
 
 return rescue

@@ -9,6 +9,7 @@ Host.__index = Host
 
 local current -- the newest host; `require` in a module finds that host's modules
 local chunks = {}
+local stamp_files = setmetatable({}, { __mode = "k" }) -- the raft.stamp beside each raft.log
 local environment = setmetatable({ math = setmetatable({}, { __index = math }),
   require = function(name) return current:require(name) end }, { __index = _G })
 
@@ -193,6 +194,8 @@ local function new(ids, stored)
     end
   end
   host.node, host.disk, host.copies = node, new_disk(host, stored), journals.new()
+  stamp_files[host.disk.stored] = stamp_files[host.disk.stored] or journals.new()
+  host.stamp_file = new_disk(host, stamp_files[host.disk.stored])
   host.dispatch = { handlers = {}, give_way = {}, keeps_disks = true, next_slice = function() end,
     running = coroutine.running, hand_over = function(signal) signal:notify() end,
     unfinished_inits = {}, is_set_up = function() return not host.is_setting_up end,
@@ -211,6 +214,8 @@ local function new(ids, stored)
     ["hearsay.log"] = { new = journals.new, open = function(name)
       if name == "raft.rescue" then
         return open_copies(host)
+      elseif name == "raft.stamp" then
+        return host.stamp_file
       end
       return host.disk
     end } }

@@ -189,7 +189,7 @@ describe("Raft's state machine", function()
     function host.dispatch.next_slice() slices = slices + 1 end
     assert.equal(3, slices_of(commit, host, entries(1, 2, 4)))
     assert.equal(3, slices_of(host:require("hearsay.raft.log").open, true))
-    local check = 7 -- reads the snapshot again, and saves the state
+    local check = 11 -- reads the snapshot again, saves the state, and hashes both twice
     assert.equal(3 + check, slices_of(host.part, host, 5, bench.snapshot_text({})))
     assert.equal(3, slices_of(host.part, host, 6, '{"origins":{},"state":[]}\n'))
   end)

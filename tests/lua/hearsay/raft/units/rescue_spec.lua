@@ -7,9 +7,11 @@ local json = require "hearsay.json"
 local commit, disk_of = bench.commit, bench.disk_of
 
 -- Starts a server that always saves `state`. Each state has its own script. The host gets `fields`.
+-- Unless the options have a version, the script has a higher one than the data.
 local function saving(state, earlier, options, fields)
   options = options or {}
   options.durable, options.snapshot = true, options.snapshot or 1
+  options.version = options.version == nil and 1 or options.version or nil
   if not options.state then
     options.save = options.save or function() return state end
     options.load = function() end
@@ -23,25 +25,58 @@ local function saving(state, earlier, options, fields)
 end
 
 local function reported(host, part)
-  return tonumber((host.parts[part or "raft note"] or ""):match("the data of snapshot (%d+)"))
+  return tonumber((host.parts[part or "raft health"] or ""):match("the data of snapshot (%d+)"))
 end
 
 local NEW, OLD = { sum = 1, tips = { 2 } }, { sum = 1 }
 
-describe("A changed script that changes the data of its Raft snapshot", function()
-  it("gets a copy and a warning, and stays healthy", function()
-    for _, after in ipairs({ OLD, { sum = 0, tips = { 2 } }, { sun = 1, tips = { 2 } },
-      { sum = 1, tips = { 2 }, fee = 0 } }) do
+local CHANGED = { OLD, { sum = 0, tips = { 2 } }, { sun = 1, tips = { 2 } },
+  { sum = 1, tips = { 2 }, fee = 0 } }
+
+describe("A changed script that does not raise its version", function()
+  it("invariant 14: neither serves nor saves a Raft snapshot whose data it changes", function()
+    for _, after in ipairs(CHANGED) do
+      for _, version in ipairs({ false, 0 }) do
+        local host = commit(saving(after, commit(saving(NEW), 1), { version = version }), 2)
+        assert.matches("changed the data of snapshot 1.*raise `version` above 0", host.not_serving)
+        assert.equal(1, host.server.log.snapshot.index)
+        assert.is_nil(saving(NEW, host).not_serving)
+      end
+    end
+  end)
+
+  it("may round a float in another way", function()
+    local host = saving({ sum = 0.1 + 0.2 }, commit(saving({ sum = 0.3 }), 1), { version = false })
+    assert.same({ 0 }, { host:count("warning"), host.not_serving })
+  end)
+
+  it("gets only a copy and a note if the order of `pairs` may be the cause", function()
+    local before = { { 1, "a" }, { 2, "b" } }
+    local host = saving({ { 1, "b" }, { 2, "a" } }, commit(saving(before), 1), { version = false })
+    assert.same({ 1, before, {} },
+      { reported(host, "raft note"), host:copy("snapshot 1"), host.health, host.not_serving })
+  end)
+end)
+
+describe("A script of a higher version that changes the data of its Raft snapshot", function()
+  it("serves, and gets a copy and a warning", function()
+    for _, after in ipairs(CHANGED) do
       local host = saving(after, commit(saving(NEW), 1))
-      assert.same({ 1, NEW, {} }, { reported(host), host:copy("snapshot 1"), host.health })
+      assert.same({ 1, NEW }, { reported(host), host:copy("snapshot 1"), host.not_serving })
       assert.equal(1, host:count("warning raft: a script changed"))
     end
     assert.equal(1, reported(saving(OLD, commit(saving({ sum = 1, rooms = { a = {} } }), 1))))
   end)
 
-  it("is unhealthy if it declares a version, also after a later change", function()
-    local host = saving(OLD, commit(saving(NEW), 1), { version = 0 })
-    assert.same({ 1 }, { reported(host, "raft health"), reported(host) })
+  it("takes no checkpoint, so that a rollback finds the data", function()
+    local host = commit(saving(OLD, commit(saving(NEW), 1), { snapshot = 1000 }), 2)
+    host:run(3)
+    assert.same({ 2, 1 }, { host.server.machine.applied, host.server.log.snapshot.index })
+  end)
+
+  it("is unhealthy, also after a later change", function()
+    local host = saving(OLD, commit(saving(NEW), 1))
+    assert.same({ 1 }, { reported(host), reported(host, "raft note") })
     host = saving({}, commit(host, 2))
     assert.same({ 1, OLD }, { reported(host, "raft health"), host:copy("snapshot 2") })
   end)
@@ -50,12 +85,12 @@ describe("A changed script that changes the data of its Raft snapshot", function
     for field, after in pairs({ tips = OLD, sum = { sum = 0, tips = { 2 } },
       total = { sum = 1, tips = { 2 }, empty = {}, total = 0 } }) do
       assert.matches(('in the field "%s"'):format(field),
-        saving(after, commit(saving(NEW), 1)).parts["raft note"])
+        saving(after, commit(saving(NEW), 1)).parts["raft health"])
     end
   end)
 
   it("is told of no field in a list", function()
-    assert.not_matches("in the field", saving({ 2 }, commit(saving({ 1 }), 1)).parts["raft note"])
+    assert.not_matches("in the field", saving({ 2 }, commit(saving({ 1 }), 1)).parts["raft health"])
   end)
 
   it("may reorder rows, and add an empty table", function()
@@ -73,7 +108,7 @@ describe("A changed script that changes the data of its Raft snapshot", function
     local first = commit(in_parts({ { a = 1 }, { b = 2 } }), 1)
     assert.is_nil(reported(in_parts({ { a = 1, b = 2 } }, first)))
     assert.equal(1, reported(in_parts({ { a = 1 } }, first)))
-    assert.not_matches("in the field", in_parts({ { a = 3 } }, first).parts["raft note"])
+    assert.not_matches("in the field", in_parts({ { a = 3 } }, first).parts["raft health"])
   end)
 
   it("is checked once, and an unchanged script never", function()
@@ -131,15 +166,15 @@ describe("A changed script that changes the data of its Raft snapshot", function
       end
     end
     assert.same({ "5", "migrated", "snapshot 1", "snapshot 10", "snapshot 11", "upgrade 2" }, keys)
-    assert.same({ 1, 11 }, { host.copies:count("snapshot 1"), reported(host) })
+    assert.same({ 1, 1 }, { host.copies:count("snapshot 1"), reported(host) })
   end)
 
   it("starts if the copy or the check fails, says so, and tries again at a restart", function()
     local host = saving(OLD, commit(saving(NEW), 1), { save = error })
     assert.equal(1, host:count("warning raft: cannot check"))
     host = saving(OLD, host, nil, { is_full = true })
-    assert.matches("It has no copy: .*full", host.parts["raft note"])
-    assert.matches("has a copy", saving(OLD, host).parts["raft note"])
+    assert.matches("It has no copy: .*full", host.parts["raft health"])
+    assert.matches("has a copy", saving(OLD, host).parts["raft health"])
   end)
 
   it("is reported before its copy is synced, and says if that fails", function()
@@ -148,7 +183,7 @@ describe("A changed script that changes the data of its Raft snapshot", function
     host:part(7, bench.snapshot_text(NEW))
     assert.equal(7, reported(host))
     host:run(0.2)
-    assert.matches("no copy: .*no sync", host.parts["raft note"])
+    assert.matches("no copy: .*no sync", host.parts["raft health"])
     assert.is_true(host.has_abandoned)
     host:part(8, bench.snapshot_text(OLD))
     host:run(0.2)
@@ -164,11 +199,8 @@ describe("A changed script that changes the data of its Raft snapshot", function
     assert.equal(0, saving({}, host).copies:last("snapshot 8"))
   end)
 
-  it("is not checked in the simulator, or when it reloads the snapshot of its state", function()
-    local host = bench.start({ durable = true, load = type }, bench.CHECKED)
-    host:part(7, bench.snapshot_text(NEW))
-    assert.is_nil(host.server.log.rescue.checked.index)
-    host = commit(saving(NEW), 1)
+  it("is not checked when it reloads the snapshot of its state", function()
+    local host = commit(saving(NEW), 1)
     host:call(host.server.machine.load, host.server.machine)
     assert.is_nil(host.server.log.rescue.checked.index)
   end)

@@ -145,7 +145,7 @@ describe("Raft's replay", function()
     commit(host, 4)
     host.unknown = {}
     host.server.machine:stop("not enough memory", 4)
-    host:run(2.1)
+    host:run(1.1) -- until the retry, but not until the checkpoint
     assert.same({ 1, 2 }, { host.disk.stored:last("scripts"), host.disk.stored:count("applied") })
     history:drop_to(2)
     assert.same({ a = 3 }, history.scripts.earlier)
@@ -243,7 +243,10 @@ describe("Raft's replay", function()
       local first = commit(commit(start(nil, { snapshot = 3 }), 3), last)
       local host, server = bench.start({ durable = true }, { stored = first.disk.stored,
         before = function(new, options)
-          function options.load() new.node.sleep(0.1) end
+          function options.load(saved)
+            new.node.sleep(0.1)
+            new.list = saved
+          end
         end })
       assert.equal(last == 3, server.follower ~= nil)
       host:run(0.2)
