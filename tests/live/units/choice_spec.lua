@@ -106,6 +106,9 @@ describe("the choice of an id in live", function()
     world.failures["get data.n0"] = "timeout"
     assert.equal("wait: JetStream: timeout", choose())
     world.failures["get data.n0"] = nil
+    assert.same({ "n1", "other" }, { choose("n1"), folder.replaces })
+    folder:unlock()
+    folder:give_up()
     world:hold("n1", "d2") -- that disk has never had data
     assert.equal("n1", choose())
   end)
