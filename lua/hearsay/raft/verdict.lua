@@ -146,6 +146,7 @@ function Verdict:judge(name, ballots)
     if self.is_outvoted then
       node.log("hearsay: warning raft: this node has another state than the majority after entry "
         .. "%d, so it stops serving until it has the majority's", name.index)
+      node.spawn(server.status.try_sync, server.status) -- a crash must not undo the verdict
     end
     server.status:check_service()
   end

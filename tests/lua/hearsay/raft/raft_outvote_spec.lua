@@ -36,15 +36,14 @@ describe("invariant 13: a damaged Raft node", function()
 
   it("remembers its verdict in a restart", function()
     local bank = new_bank(sh)
-    local leader, victim, other = bank:roles()
+    local _, victim, other = bank:roles()
     bank.nodes:ask(victim, { type = "damage" })
     bank:deposit(0) -- so a checkpoint has the damage
     await_verdict(bank)
-    bank.nodes:hold_all(victim, leader, "raft_appended")
-    bank.nodes:run(0.2)
+    bank.nodes:run(0.005) -- enough for a sync, but not for the next heartbeat
     bank.nodes:kill(bank.ids)
     bank:start({ victim, other }) -- without a majority of equal states
-    assert.not_matches("7", bank:balances())
+    assert.equal(300, bank.nodes:ask(victim, { type = "read" }).balance)
     assert.equal(1, bank:count(OUTVOTED))
   end)
 
