@@ -14,7 +14,7 @@
 -- Survives partitions, pauses, and lost, repeated or reordered messages.
 -- It serves while a majority of the nodes can reach each other.
 -- With `durable`, nodes may be killed and started again. Without it, a killed node forgets its
--- votes and its log, and must not return. Nor may a node start from an old copy of its disk.
+-- votes and its log, so it hears from all others before it votes again. Never roll a disk back.
 
 local errors = require "hearsay.errors"
 local json = require "hearsay.json"

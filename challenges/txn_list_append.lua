@@ -13,8 +13,8 @@
 -- Cost: a round trip from the leader to each other node, for all transactions of a window.
 -- Survives partitions, pauses, and lost, repeated or reordered messages.
 -- It serves while a majority of the nodes can reach each other.
--- With `durable`, nodes may be killed and started again. Without it, a killed node must not return.
--- Nor may a node start from an old copy of its disk.
+-- With `durable`, nodes may be killed and started again. Without it, a killed node hears from all
+-- others before it votes again. Never roll a disk back.
 -- variants/txn_root_pointer.lua does the same with the service lin-kv.
 
 local json = require "hearsay.json"
