@@ -9,7 +9,7 @@ local shell = dofile("tests/helpers/shell.lua")
 
 local IDS = { "n0", "n1", "n2" }
 local OPTIONS, ARGUMENTS = shell.read("lua/docs/operations.md")
-  :match("\nExecStart=hearsay live node ([^\n]*) %-%- hearsay node ([^\n]*)")
+  :match("\nExecStart=hearsay live node ([^\n]*) %-%- hearsay node( [^\n]*)")
 
 local SCRIPT = [[
 local node = require "hearsay"
@@ -77,7 +77,8 @@ end
 function Operator:start(machine, options)
   options = options or shell.read(self:path(machine, "etc/hearsay.env")):match("LIVE_OPTIONS=(%C*)")
   self.cluster.tree = self.trees[machine]
-  self.cluster.program = self.trees[machine] .. "/node " .. on_machine(ARGUMENTS)
+  self.cluster.program = self.trees[machine] .. "/node " .. self.node_options
+    .. on_machine(ARGUMENTS)
   self.hosts[machine] = self.cluster:boot(machine,
     "--drain 0.3 " .. OPTIONS:gsub("%$LIVE_OPTIONS", options or ""))
   return self.hosts[machine]
@@ -99,8 +100,8 @@ function Operator:type(machine, line)
   elseif line == "apt-get install ./hearsay_*.deb" then
     self.trees[machine] = self.sh.root
   elseif line:find("^hearsay live node ") then -- it runs until Ctrl-C
-    local options, arguments = line:match("node (.*) %-%- hearsay node (.*)")
-    self.cluster.program = self.trees[machine] .. "/node " .. on_machine(arguments)
+    local options, arguments = line:match("node (.*) %-%- hearsay node( .*)")
+    self.cluster.program = self.trees[machine] .. "/node" .. on_machine(arguments)
     self.foreground = self.cluster:boot(machine, options)
   else
     local command = on_machine(line)
@@ -185,11 +186,13 @@ function Operator:check(assert, version)
   end
 end
 
--- Starts the machines n0, n1, n2 and nats. The options are `is_rolling`, `tree` and `raft`.
+-- Starts the machines n0, n1, n2 and nats. The options are `is_rolling`, `tree`, `raft`, and
+-- `node_options`, which the service passes to `hearsay node` besides those of the manual.
 return function(sh, lab, name, options)
   isolation.check()
   local self = setmetatable({ sh = sh, lab = lab, hosts = {}, trees = {}, acknowledged = {},
     writes = 0, is_rolling = options.is_rolling, raft = options.raft,
+    node_options = options.node_options or "",
     nats_options = "-js -sd " .. sh:path(name .. "/nats/srv/nats-data") }, Operator)
   self.cluster = dofile("tests/live/machines.lua")(sh, lab).cluster(name,
     { server = self.nats_options })

@@ -34,7 +34,8 @@ describe("an operator who types the manual's commands", function()
     if sh:run("[ -x old/live ]", { cwd = sh.folder }).status ~= 0 then
       return pending("skipped: the last release was built without ./live")
     end
-    local operator = start(sh, lab, "upgrade", { tree = sh:path("old") })
+    local operator = start(sh, lab, "upgrade", { tree = sh:path("old"),
+      node_options = "--data {data}" }) -- as in the service of that release's manual
     operator:follow("releases.md", "Upgrade a cluster", "n0 n1 n2")
     for _, node in ipairs(json.decode(operator.cluster:live("status", "--json").out).nodes) do
       assert.equal("hearsay-nodes", node.subjects)
