@@ -18,7 +18,7 @@ local VARIANTS = {
   },
   delta_log = {
     0.5, 4.5, survives = "loss,reorder,duplicate,spike,pause,one-way",
-    breaks = ROUGH .. "kill", seeds = 3,
+    breaks = ROUGH .. "kill durable=false", seeds = 3,
   },
 }
 

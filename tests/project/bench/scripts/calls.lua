@@ -24,7 +24,6 @@ local function clocks()
   call("hybrid:stamp(id)", function() hybrid:stamp(node.id) end)
   call("vector:advance(id)", function() vector:advance(node.id) end)
   call("vector:advance()", function() vector:advance() end)
-  call("a call that has warned", function() vector:get(1) end)
 end
 
 local function crdts()
