@@ -51,11 +51,11 @@ local OBJECTS = {
   ["a flow"] = { names = [[confirm confirmed confirmed_at fork is_silent last_stamp needs_answer
     record rewind room sent stamp timeout window]],
     code = "it = m('flow').new() function use() it:confirm(1, it:record(1, it:room())) end" },
-  ["a link"] = { names = [[aim answered can_send compare confirm confirmed forget_silence got greet
-    group has has_news heard_at id is_asked is_behind is_due is_overdue is_repairing kind meet
-    must_ask new_body next_body note_answer owes place publish receipt receive receive_news repair
-    request reset send sender sent sent_at set silence skip take_ack theirs told type waits_since
-    wake]], code = [[
+  ["a link"] = { names = [[answered can_send compare confirm confirmed expect_answer forget_silence
+    got greet group has has_news heard_at id is_asked is_behind is_due is_overdue is_repairing kind
+    meet must_ask new_body next_body note_answer owes place publish receipt receive receive_news
+    repair request reset send sender sent sent_at set silence skip take_ack theirs told type
+    waits_since wake]], code = [[
     local values = m("seen").new()
     local links = m("gossip.link").all(values)
     m("gossip.link").on(links, "news")
