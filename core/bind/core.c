@@ -440,6 +440,8 @@ int bind_core(lua_State *L)
   bind_statements(L);
   lua_pushboolean(L, node_of(L)->has_disk);
   lua_setfield(L, -2, "has_disk");
+  lua_pushboolean(L, node_is_live(node_of(L)));
+  lua_setfield(L, -2, "is_live"); /* hearsay.dispatch takes it */
   lua_pushinteger(L, (lua_Integer)node_of(L)->limits.line_bytes);
   lua_setfield(L, -2, "max_line"); /* hearsay.dispatch takes it */
   return 1;

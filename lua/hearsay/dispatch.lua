@@ -29,6 +29,7 @@ local dispatch = {
   earlier_count = nil, -- from init: the cluster's last size, if today's nodes are no majority of it
   graphs = nil, -- from init: this node's part of each graph file, see sim.graph.declared
   max_line = node.max_line, -- bytes of the longest message: --max-line, or less if init says so
+  is_live = node.is_live, -- whether `hearsay live node` runs this node, so its clients are real
   load_file = node.load_file,
   has_file = node.has_file, has_opened_log = node.has_opened_log,
   check_memory = node.check_memory, note_effect = node.note_effect, -- core/node/intake.h
@@ -52,7 +53,7 @@ local dispatch = {
 }
 local note_failure = node.note_failure
 node.will_retry, node.every_from, node.note_failure = nil, nil, nil
-node.check_memory, node.note_effect, node.has_file = nil, nil, nil
+node.check_memory, node.note_effect, node.has_file, node.is_live = nil, nil, nil, nil
 node.load_file, node.max_line, node.shortages, node.report_error = nil, nil, nil, nil
 node.replica, node.stored, node.counted, node.next_slice = nil, nil, nil, nil
 node.has_opened_log, node.hand_over, node.running, node.declare = nil, nil, nil, nil

@@ -152,6 +152,14 @@ function Requests:await(request)
   end
 end
 
+-- Says why this node cannot serve. The reason may quote an error of the script or a path, so a real
+-- client does not get it. The node's log and its status have it.
+---@param trouble string
+---@return string
+local function for_client(trouble)
+  return "this node " .. (dispatch.is_live and "does not serve; see its log" or trouble)
+end
+
 --- Sends a request to the leader and waits until it is done.
 -- @param operation nil for a read
 -- @tparam integer bytes of the operation
@@ -165,7 +173,7 @@ function Requests:ask(operation, bytes)
   local trouble = server.machine:why_unavailable()
   local may_wait = server.machine.setup:note_request()
   if trouble and not may_wait then
-    return nil, errors.new("temporarily_unavailable", "this node " .. trouble)
+    return nil, errors.new("temporarily_unavailable", for_client(trouble))
   elseif not self.admission:has_room(bytes) then
     server.status:note_refusal()
     return nil, overloaded()
@@ -195,7 +203,7 @@ function Requests:ask(operation, bytes)
   end
   server.status:note_expiry()
   local cause = server.log.failure
-    and "this node cannot write its log: " .. tostring(server.log.failure)
+    and for_client("cannot write its log: " .. tostring(server.log.failure))
   if operation ~= nil and request.term then
     return nil, errors.new("timeout",
       "the change may yet be made" .. (cause and "; " .. cause or ""))

@@ -120,6 +120,16 @@ describe("a change at a Raft follower", function()
     assert.equal("this node cannot write its log: full", call.err.text)
   end)
 
+  it("does not quote an error to a client of real machines", function()
+    local host, server = bench.start()
+    server.log.failure, host.dispatch.is_live = "/srv/secret: full", true
+    local call = host:change("a")
+    host:run(0.91)
+    assert.equal("this node does not serve; see its log", call.err.text)
+    server.machine:halt("has stopped, since secret")
+    assert.equal("this node does not serve; see its log", host:read().err.text)
+  end)
+
   it("is refused at once if too many wait", function()
     local host = bench.follower({ backlog = 600 })
     host:change("a")
