@@ -537,15 +537,23 @@ static int describe_ending(const struct world *w, struct error *e)
   return error_set(e, "%s", w->reason.text);
 }
 
+enum { EVENT_BYTES = 128 };
+
 uint64_t world_work(const struct world *w)
 {
-  enum { EVENT_BYTES = 128 };
   return w->schedule.events + w->network.bytes / EVENT_BYTES;
+}
+
+uint64_t world_node_work(const struct world *w)
+{
+  return w->turn_work + w->network.bytes / EVENT_BYTES;
 }
 
 int world_run(struct world *w, int64_t until_us, const int *stop, struct error *e)
 {
   while (w->ending == ENDING_NONE && (stop == NULL || *stop == 0)) {
+    if (w->stop_node_work > 0 && world_node_work(w) >= w->stop_node_work)
+      break;
     int64_t due_us = until_us;
     if (w->options.kind.vtable->wait != NULL && w->schedule.now_us < until_us)
       due_us = w->schedule.now_us;

@@ -74,6 +74,9 @@ struct world {
 
   uint64_t max_work; /* more of world_work interrupts the run; 0: no limit */
 
+  uint64_t turn_work;      /* the turns of all nodes, each weighted by its cost */
+  uint64_t stop_node_work; /* world_run returns at this much of world_node_work; 0: never */
+
   /* Why the run has ended. */
   enum ending ending;
   const char *culprit;  /* the name of the node at fault, or NULL */
@@ -126,6 +129,10 @@ int world_pause(struct member *m, int is_paused);
 /* The work so far: events, and the bytes of messages in units that cost about as much. It is the
  * same on every machine. */
 uint64_t world_work(const struct world *w);
+
+/* The part of the work that the nodes cause: their turns, and the bytes of messages. It leaves out
+ * the callbacks that only watch a run, so it is the same under every command. */
+uint64_t world_node_work(const struct world *w);
 
 /* Runs all events up to a time, or until one of them sets *stop. `stop` may be NULL. Returns 0; or
  * -1 with `e` filled after a fatal fault of a node, a livelock or an interrupt. Then all later

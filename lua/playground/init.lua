@@ -47,12 +47,12 @@ local function test(name, words)
   local opts, message = failure.catch(arguments.read, words, "test")
   local run
   if opts then
-    run, message = runner.run(opts.run, function(world)
+    run, message = runner.run(opts.run, { tells_late = true, on_start = function(world)
       if opts.report then
         world:journal() -- turns it on
         show_progress(world, opts.run.time_limit)
       end
-    end)
+    end })
   end
   if not run then
     return { problem = message }

@@ -271,6 +271,15 @@ static int work(lua_State *L)
   return 1;
 }
 
+/*** Returns the part of the work that the nodes have caused, with their turns and their messages.
+ * Callbacks do not count, so it is the same whether or not a command watches the run.
+ * @treturn integer */
+static int node_work(lua_State *L)
+{
+  lua_pushinteger(L, (lua_Integer)world_node_work(world_check(L)->world));
+  return 1;
+}
+
 /*** Interrupts the run once the simulator's cost, as world:work returns it, exceeds a limit.
  * @tparam integer max the limit; 0 for none */
 static int limit_work(lua_State *L)
@@ -556,6 +565,7 @@ const luaL_Reg world_evidence_methods[] = {{"activity", activity},
                                            {"memory", memory},
                                            {"timers", timers},
                                            {"work", work},
+                                           {"node_work", node_work},
                                            {"limit_work", limit_work},
                                            {"counts", counts},
                                            {"ending", ending},

@@ -238,6 +238,7 @@ static void run(struct member *m)
   struct virtual_node *v = (struct virtual_node *)m;
   struct node *n = v->node;
   m->turn_count++;
+  m->world->turn_work++;
   if (!continues_batch(v))
     node_advance(n);
   m->clock.uses += n->clock_readings;

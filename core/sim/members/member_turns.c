@@ -233,7 +233,11 @@ static void begin(struct program *v, enum turn_todo todo, struct slice line)
   if (v->worker == NULL)
     return;
   end_open_turn(v);
-  v->member.turn_count += todo == TURN_RUN;
+  enum { TURN_WORK = 10 }; /* a program's turn costs about as much as ten turns of a script */
+  if (todo == TURN_RUN) {
+    v->member.turn_count++;
+    v->member.world->turn_work += TURN_WORK;
+  }
   if (todo == TURN_RUN && v->member.disk.has_given_up) {
     if (!v->member.is_server)
       return;

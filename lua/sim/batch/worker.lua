@@ -41,7 +41,7 @@ end
 local function run_once(task, describe, number, data)
   local run, message, status = failure.catch(function()
     return failure.need(runner.run(describe(number),
-      { on_start = task.on_start, without_spread = task.without_spread }))
+      { on_start = task.on_start, without_spread = task.without_spread, tells_late = true }))
   end)
   local _ <close> = run and run.world
   if not run then

@@ -65,7 +65,6 @@ end
 local function run_plain(opts, changes, args, tick)
   local all, seen = plain_with(changes), nil
   all.args = lists.append(lists.append({}, opts.args), args)
-  all["quiet-time"] = all["quiet-time"] or services.quiet_time(opts)
   local function watch(world)
     keep_ticking(world, tick)
     seen = traffic.watch(world, opts.nodes)

@@ -5,7 +5,6 @@ local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local schedule = require "sim.nemesis.schedule"
 local sorted = require "hearsay.sorted"
-local workloads = require "sim.workloads"
 
 --- A declared service, as a search sees it.
 ---@class sim.ServiceTraits
@@ -18,19 +17,7 @@ local workloads = require "sim.workloads"
 
 local services = {}
 
-local FOR_BACKLOGS = 60 -- seconds
 local UNKNOWN_GAP = 40 -- the seconds between calls that we assume if calibration has seen none
-
---- Returns the --quiet-time that a search gives its runs, so that nodes can work off their queues
---- before the checker reads a service's state. Returns nil if the runs need none, for example
---- because they already wait for their final reads.
----@param opts sim.Description the user's options
----@return integer?
-function services.quiet_time(opts)
-  local applies = workloads.service_names(opts.workload)[1] and opts.engine.is_virtual
-    and not (opts.given["quiet-time"] or workloads.get(opts.workload).final)
-  return applies and FOR_BACKLOGS or nil
-end
 
 ---@param calls sim.ServiceRequest[]
 ---@return integer seconds

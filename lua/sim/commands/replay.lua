@@ -269,9 +269,9 @@ function replay.main(opts)
   end
   failure.need(not opts.steps or recording.has_scripts(opts.run),
     "--steps: only for Lua scripts in the simulator", failure.BAD_OPTIONS)
-  local run = failure.need(runner.run(opts.run, function(world)
+  local run = failure.need(runner.run(opts.run, { tells_late = true, on_start = function(world)
     world:journal() -- turns it on
-  end))
+  end }))
   local is_interrupted = run.interrupted
   if opts.steps or not opts.dump then
     local style = terminal.style(opts)

@@ -51,7 +51,7 @@ local shrink = {
 -- A run may pass only because its faults were idle, or because it had too little to judge.
 -- Returns the exit status.
 local function print_verdict(opts)
-  local run = failure.need(runner.run(opts.run))
+  local run = failure.need(runner.run(opts.run, { tells_late = true }))
   local _ <close> = run.world
   run = results.for_challenge(follow_up.of(run), opts.challenge)
   local account, page = accounts.of(run), pages.plain(terminal.style(opts))

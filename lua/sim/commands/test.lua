@@ -107,7 +107,7 @@ local function run_with_progress(opts, line)
   local shown <close> = progress.new("s", opts.time_limit)
   local shown_from = opts.engine.is_virtual and os.time() + 2 or 0
   local steps = #opts.nodes > SLOW and 64 or 1 -- in a simulated second
-  local run, message = runner.run(opts, function(world, _, get_run)
+  local function on_start(world, _, get_run)
     local function step()
       if os.time() >= shown_from then
         local seconds, text = stage.of(get_run())
@@ -121,7 +121,8 @@ local function run_with_progress(opts, line)
       world:profile()
     end
     step()
-  end)
+  end
+  local run, message = runner.run(opts, { on_start = on_start, tells_late = true })
   return run or failure.raise(load_error(message, opts, line.challenge, terminal.style(line)))
 end
 

@@ -90,9 +90,9 @@ local function make_run(opts)
   if resolved.engine.server then -- its file may name other files now
     saves.follow(resolved)
   end
-  local run = failure.need(runner.run(resolved, function(world)
+  local run = failure.need(runner.run(resolved, { tells_late = true, on_start = function(world)
     world:journal() -- turns it on, for the page and for the way of a lost value
-  end))
+  end }))
   return results.for_challenge(follow_up.of(run), opts.challenge)
 end
 

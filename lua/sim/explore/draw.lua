@@ -4,10 +4,11 @@
 local clock = require "sim.calibration.clock"
 local schedule = require "sim.explore.schedule"
 local description = require "sim.options.description"
+local extension = require "sim.base.extension"
 local lists = require "sim.base.lists"
 local plans = require "sim.explore.plan"
 local randoms = require "hearsay.random"
-local services = require "sim.calibration.services"
+local workloads = require "sim.workloads"
 
 local RECOVERY = 60 -- seconds
 -- Comparing replicas with --converge is costly. So a search without --challenge compares them only
@@ -86,6 +87,17 @@ local function yield_to_user(changes, opts, plan, strategy)
   changes["node-count"] = changes["node-count"] and plans.node_count(plan, changes["node-count"])
 end
 
+-- Whether the runs wait as long as their nodes need, see sim.run.settling.own_workload.
+---@param opts sim.Description
+---@return boolean
+local function waits_by_itself(opts)
+  if not (opts.workload and extension.is_file(opts.workload) and opts.engine.is_virtual) then
+    return false
+  end
+  return workloads.service_names(opts.workload)[1] ~= nil
+    or not opts.engine.server and workloads.get(opts.workload).final ~= nil
+end
+
 ---@param opts sim.Description the user's options
 ---@param seed integer
 ---@param plan sim.Plan
@@ -101,9 +113,8 @@ return function(opts, seed, plan)
   changes["warm-up"] = changes["warm-up"] or clock.warm_up(traits.clock)
   changes.args = lists.append(lists.append({}, opts.args), changes.args or args)
   add_checks(changes, seed, plan)
-  local for_backlogs = services.quiet_time(opts)
-  if for_backlogs then
-    changes["quiet-time"] = math.max(changes["quiet-time"] or 0, for_backlogs)
+  if waits_by_itself(opts) then
+    changes["quiet-time"] = nil -- it would be a deadline
   end
   local own_seed = changes.seed -- set if the strategy repeats an earlier run
   yield_to_user(changes, opts, plan, strategy)

@@ -69,6 +69,9 @@ local verdicts = require "sim.show.verdict"
 
 local totals = {}
 
+-- A seed with one of these causes may hide a failure, so the search cannot pass.
+local OUR_LIMITS = { "cannot judge", "unsettled" }
+
 local COUNTS = { [true] = "valid-count", [false] = "invalid-count", unknown = "unknown-count" }
 local SUMS = { "seeds", "valid-count", "invalid-count", "unknown-count", "operations", "messages" }
 
@@ -250,7 +253,7 @@ function totals.add(self, seed, outcome, origin)
     doubts = { outcome.doubt and { kind = verdict.kind, seeds = 1, seed = seed,
       text = outcome.doubt, command = outcome.command, remedy = verdicts.remedies(verdict)[1] } },
     doubt = outcome.doubt and ("in seed %d, %s"):format(seed, outcome.doubt),
-    ["cannot-judge"] = verdict.kind == "cannot judge" and reason or nil })
+    ["cannot-judge"] = lists.contains(OUR_LIMITS, verdict.kind) and reason or nil })
   return failed
 end
 

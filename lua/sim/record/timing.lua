@@ -1,28 +1,36 @@
---- Defines the results of repeating a failed run with longer waits or time-outs, which shows
---- whether the nodes were merely slow. sim.run.follow_up makes those repeats.
+--- Defines the results of giving a failed run more time, which shows whether the nodes were merely
+--- slow. sim.run.settling lets a run go on, and sim.run.follow_up repeats it with longer limits.
 
 local schema = require "sim.base.schema"
 local timeline = require "sim.record.timeline"
 
---- The outcome of repeating a run with a longer wait for missing values or answers.
+--- The outcome of a longer wait for missing values, calls or answers.
 ---@class (exact) sim.Wait
----@field options table<string, number>? the options that gave the repeat more time
----@field delay sim.Delay? set if the values or answers arrived in the repeat
----@field unreached integer? the duration in seconds of a pending timer that was too long for the
+---@field seconds integer? the time from the end of the load until the run's own wait ended
+---@field busy sim.Busy? set if the bound on work ended that wait
+---@field is_real_time true? true if that wait took real time
+---@field is_undecided true? true if the checker's errors prove nothing, because of that bound
+---@field crash string? describes a node's crash that happened only in that wait
+---@field options table<string, number>? the options that give the nodes more time
+---@field delay sim.Delay? set if the values or answers have arrived
+---@field unreached integer? the duration in seconds of a pending timer that was too long for a
 ---   repeat to wait for
----@field is_too_large true? true if the run was too large to repeat
----@field is_of_calls true? true if calls to a declared service may be late, rather than values
----@field crash string? describes a node's crash that happened only in the repeat
----@field gap sim.WaitGap? why the repeat does not rule out that a longer wait would help
+---@field gap sim.WaitGap? why we cannot rule out that a longer wait would help
 
---- Why a repeat with a longer wait was inconclusive. "own code": it would call a custom workload or
---- fault again. "bound": it reached the limit on its time or work. "interrupted": the user stopped
---- it. "failed": it could not run to its end.
----@alias sim.WaitGap "own code"|"bound"|"interrupted"|"failed"
+--- What the nodes did during a wait.
+---@class (exact) sim.Busy
+---@field node string the node that woke up most often
+---@field turns integer how often it did
+---@field messages integer how many messages the nodes and the services sent each other
+
+--- Why a longer wait was inconclusive. "bound": a repeat reached the limit on its work.
+--- "interrupted": the user stopped the wait. "failed": a repeat could not run to its end.
+---@alias sim.WaitGap "bound"|"interrupted"|"failed"
 
 ---@class (exact) sim.Delay
 ---@field seconds number the time from the end of the load until the values or answers had arrived
----@field is_at_most true? true if `seconds` is only an upper bound
+---@field missed_seconds integer? the last time at which they were missing, if we know only a range
+---@field is_at_most true? true in a stored run, if `seconds` is only an upper bound
 ---@field is_of_values boolean whether values were late, rather than answers
 ---@field timer {seconds: number, place: string}? the script's pending timer, if it had only one
 ---@field cured sim.Finding[] the findings that the longer wait removes, reduced by finding.outline
@@ -42,13 +50,16 @@ local timing = {
 }
 
 local BRIEF = 20 -- seconds of Maelstrom's longest partition
+local MINUTE = 60
 
 local any, number, text = schema.any, schema.number, schema.text
 local CURED = schema.list(schema.object({ code = text }, { location = text }, any))
 
 timing.wait_schema = schema.object({}, { options = schema.map(number), unreached = schema.integer,
-  gap = text, crash = text, delay = schema.object({ seconds = number, cured = CURED },
-    { timer = schema.object({ seconds = number, place = text }) }, any) }, any)
+  gap = text, crash = text, seconds = schema.integer,
+  busy = schema.object({ node = text, turns = schema.integer, messages = schema.integer }),
+  delay = schema.object({ seconds = number, cured = CURED }, { missed_seconds = schema.integer,
+    timer = schema.object({ seconds = number, place = text }) }, any) }, any)
 
 timing.slow_reply_schema = schema.object({ f = text, node = text, invoke_us = schema.integer,
   seconds = number, timeout = number, cured = CURED }, nil, any)
@@ -65,6 +76,13 @@ end
 ---@return boolean
 function timing.had_long_outage(run)
   return timing.outage(run) > BRIEF
+end
+
+--- Returns how long nodes may back off after the run's faults: 0, unless it had a long outage.
+---@param run sim.Run
+---@return integer seconds
+function timing.back_off(run)
+  return timing.had_long_outage(run) and math.ceil(math.max(MINUTE, 2 * timing.outage(run))) or 0
 end
 
 return timing

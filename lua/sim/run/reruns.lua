@@ -9,13 +9,6 @@ local lists = require "sim.base.lists"
 local runner = require "sim.run.runner"
 local system = require "sim.base.system"
 
---- Limits the work of a repeat. Work is counted in events and bytes, not in real time, so the
---- repeat ends at the same point on every machine.
----@class sim.Budget
----@field work number the amount of work after which the wait before the final reads is cut short
----@field max_work integer the limit for the whole repeat, including its final reads
----@field quiet_time integer? how many seconds that wait lasted; set only if it was cut short
-
 ---@class sim.RepeatHow: sim.RunHow
 ---@field changes sim.Changes? the options to change
 ---@field without_faults boolean?
@@ -23,13 +16,14 @@ local system = require "sim.base.system"
 
 local reruns = {}
 
-local TIMES, FLOOR = 2, 50000 -- a budget is TIMES the first run's work, and at least FLOOR
+local TIMES, FLOOR = 3, 100000 -- a repeat may do TIMES the first run's work, and at least FLOOR
 
+--- Returns the work at which a repeat that only explains a failure is abandoned. Work is counted in
+--- events and bytes, not in real time, so the repeat ends at the same point on every machine.
 ---@param run sim.Run
----@return sim.Budget
-function reruns.budget(run)
-  local work = math.max(FLOOR, TIMES * run.work)
-  return { work = work, max_work = work + math.max(FLOOR, run.work) }
+---@return integer
+function reruns.max_work(run)
+  return math.max(FLOOR, TIMES * run.work)
 end
 
 --- Repeats a run. The new run's world stays open, so the caller must close it.

@@ -11,6 +11,7 @@ local detect = require "sim.verdict.detect"
 local detect_timing = require "sim.verdict.detect.timing"
 local escape = require "sim.base.escape"
 local extension = require "sim.base.extension"
+local failure = require "sim.base.failure"
 local finding = require "sim.verdict.finding"
 local frozen = require "sim.record.frozen"
 local histories = require "sim.record.history"
@@ -142,24 +143,47 @@ local function storable(run, result, ...)
   return result, ...
 end
 
--- The results and the details of all checkers.
-local function check(run)
+local function workload_checker(run)
   local workload = workloads.get(run.workload)
   local function check_workload(history, opts)
     return storable(run, mistakes.check_result(
       workload.check(history, opts, spans.of(run.faults, run.opts.nodes), run.views)))
   end
+  return extension.is_file(run.workload) and patience.watched(check_workload)
+    or workload.census and check_workload or workload.check
+end
+
+local function run_checkers(run, by_name)
   local options = run.workload_opts or description.for_workload(run.opts)
   options.policy, options.services = run.policy, run.services or options.services
-  return checkers.compose({
+  return checkers.compose(by_name, histories.for_checker(records.for_workload(run).history),
+    options)
+end
+
+--- Runs only the workload's checker, on a run that may still go on. Raises a failure if an
+-- interrupt ends the checker.
+-- @tparam table run
+-- @treturn table a sim.CheckedWorkload
+function results.check_workload(run)
+  local built, details
+  local is_interrupted = patience.run(function()
+    built, details = run_checkers(run, { workload = workload_checker(run) })
+  end)
+  failure.need(not is_interrupted, "interrupted", failure.INTERRUPTED)
+  return { result = built.workload, details = details.workload }
+end
+
+-- The results and the details of all checkers.
+local function check(run, checked)
+  return run_checkers(run, {
     availability = operations.availability,
-    workload = extension.is_file(run.workload) and patience.watched(check_workload)
-      or workload.census and check_workload or workload.check,
+    workload = checked and function() return checked.result, checked.details end
+      or workload_checker(run),
     stats = function(history) return operations.check(history, run.has_recovered) end,
     converged = run.contents and function()
-      return convergence.check(run.contents, workload.contents.noun)
+      return convergence.check(run.contents, workloads.get(run.workload).contents.noun)
     end,
-  }, histories.for_checker(records.for_workload(run).history), options)
+  })
 end
 
 -- Adds the findings that rest on the others. They keep the validity of a run as it is.
@@ -170,6 +194,7 @@ end
 
 --- Judges a run, and sets its `findings` and its `decision`.
 -- @tparam table run see sim.run.runner
+-- @tparam[opt] table checked the result of results.check_workload for the same history
 -- @treturn table the results
 -- @treturn table details that are not part of them: `workload`, the details of its checker;
 --   and `figures`, by which runs are compared:
@@ -181,7 +206,7 @@ end
 --   - ok: the share of operations that succeeded
 --   - spread: see sim.spread; only for broadcast and sets
 --   - is_empty: no operation succeeded, so the figures mean nothing and are not shown
-function results.build(run)
+function results.build(run, checked)
   if not run.policy then
     run.policy = policy.choose(run.workload, segments.are_in(run.journal or ""))
   end
@@ -191,7 +216,7 @@ function results.build(run)
       stats = built.stats, availability = built.availability, converged = built.converged })
   end
   if patience.run(function()
-    built, details = check(run)
+    built, details = check(run, checked)
     find()
   end) then
     run.interrupted = true

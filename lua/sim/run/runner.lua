@@ -23,6 +23,7 @@ local incidents = require "sim.record.incidents"
 local json = require "hearsay.json"
 local overwrites = require "sim.services.overwrites"
 local topology_setup = require "sim.run.topology_setup"
+local late_values = require "sim.run.settling.late_values"
 local leader = require "sim.nemesis.leader"
 local limits = require "sim.options.limits"
 local lists = require "sim.base.lists"
@@ -32,6 +33,7 @@ local mistakes = require "sim.workloads.mistakes"
 local nemeses = require "sim.nemesis"
 local options = require "sim.options"
 local own_topology = require "sim.run.own_topology"
+local own_workload = require "sim.run.settling.own_workload"
 local pending = require "sim.diagnosis.pending"
 local policy = require "sim.verdict.policy"
 local printer = require "sim.options.printer"
@@ -101,12 +103,13 @@ local function make_history(run)
   failure.need(not message, message)
   recovery.run(run, "history")
   if opts.quiet_time and not run.rules.final then
-    run:be_quiet(opts.quiet_time)
+    run:wait(opts.quiet_time)
   end
   run.pending = pending.read(run)
   stop_census()
   run.duration_us = run:time_us()
   run:wait(SAVING)
+  own_workload.settle(run)
 end
 
 -- Takes a run through all its phases, or up to the failure that ends it.
@@ -132,9 +135,10 @@ local function drive(run)
 end
 
 -- Returns the record of a run, with its findings and results.
-local function judge(run)
+local function judge(run, checked)
   local record = records.freeze(run)
-  record.results, record.details = results.build(record)
+  record.wait = run.settled
+  record.results, record.details = results.build(record, checked)
   return record
 end
 
@@ -145,6 +149,17 @@ local function judge_probes(run, record)
   local is_wrong = finding.has(probed.decision.cause, "wrong result")
   record.judged_probes = run.probes
   return (is_wrong or probed.interrupted) and probed or record
+end
+
+-- Returns the result of the wait for late values. If they have come, it also has the record of the
+-- run with the reads that show them.
+local function judge_lateness(run, record)
+  local lateness = run.lateness
+  if lateness.reads then
+    local extended = judge(setmetatable(lateness.reads, { __index = run }), lateness.checked)
+    extended.logs, lateness.extended = record.logs, extended
+  end
+  return lateness
 end
 
 -- Returns the name of the workload, or nil and a message.
@@ -307,7 +322,7 @@ function runner.run(opts, how)
     how.on_start(world, opts, function() return run end)
   end
   run = new_driver(opts, name, rules, layout, cluster, log)
-  run.without_spread, run.budget = how.without_spread, how.budget
+  run.without_spread = how.without_spread
   if cluster.servers or opts.recovery and opts.engine.is_virtual then
     run.control = new_control(run, folder)
   end
@@ -322,7 +337,7 @@ function runner.run(opts, how)
     local _ <close> = world
     return nil, lack
   end
-  local record = judge(run)
+  local record = judge(run, run.checked)
   local kinds = (opts.load or opts.operations) and not how.without_second_chance
     and kinds_without_success(record)
   if kinds then
@@ -335,10 +350,14 @@ function runner.run(opts, how)
   end
   record.overwrites = overwrites.blame(cluster.overwrites, record, witness.operations)
   record.stale_reads = stale.blame(cluster.stale_answers or {}, record)
+  record.logs = logs_of(run)
   if opts.engine.is_virtual and (record.findings[1] or run.round) then -- see sim.run.follow_up
     record.timers, record.turns, record.work = timers.of(run), timers.turns(run), world:work()
+    if how.tells_late and not opts.recovery then
+      late_values.after_verdict(run, record)
+    end
+    record.lateness = run.lateness and judge_lateness(run, record)
   end
-  record.logs = logs_of(run)
   local mistake = cluster.servers and cluster.servers:review(record)
   if mistake then
     local _ <close> = world

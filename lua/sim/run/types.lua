@@ -9,7 +9,13 @@
 ---@field without_spread boolean? true to skip tracing how values spread and collecting the measures
 ---@field without_second_chance boolean? true to skip retrying the kinds of operations that never
 ---   succeeded, because the caller ignores that finding
----@field budget sim.Budget?
+---@field tells_late boolean? true to wait for missing values after the verdict, so that
+---   sim.run.follow_up can tell late from lost. A run with --recovery always waits for them
+
+--- The two results of a workload's checker.
+---@class sim.CheckedWorkload
+---@field result table
+---@field details table
 
 --- An operation of the history. lua/docs/extending.md explains the fields.
 ---@class sim.Operation
@@ -119,7 +125,9 @@
 ---@field services table<string, sim.Service>? the workload's services, at the end of the history
 ---@field pending sim.Pending[]? the timers and blocked handlers of scripts, at the final read or
 ---   after a long wait for --recovery
----@field wait sim.Wait? the outcome of repeating the run with more time
+---@field wait sim.Wait? the outcome of giving the nodes more time
+---@field lateness sim.Lateness? the result of the wait for late values, which sim.run.follow_up
+---   turns into `wait`
 ---@field slow_reply sim.SlowReply? a reply that arrived in a repeat with a longer time-out
 ---@field challenge string? the name of the challenge whose limits apply
 ---@field has_recovered true? true if a recovery check has excused the kinds of operations that

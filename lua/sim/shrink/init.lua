@@ -10,6 +10,7 @@ local follow_up = require "sim.run.follow_up"
 local format = require "sim.base.format"
 local interrupts = require "sim.base.interrupts"
 local json = require "hearsay.json"
+local lacks = require "sim.run.settling.lacks"
 local lists = require "sim.base.lists"
 local logs = require "sim.show.story.logs"
 local machine = require "hearsay.machine"
@@ -17,6 +18,7 @@ local next_step = require "sim.show.next_step"
 local printer = require "sim.options.printer"
 local provenance = require "sim.run.provenance"
 local recording = require "sim.run.recording"
+local records = require "sim.record"
 local reloads = require "sim.diagnosis.reloads"
 local repetition = require "sim.run.repetition"
 local reruns = require "sim.run.reruns"
@@ -123,6 +125,14 @@ local function fails_without_reloads(trials)
   return run and trials:shows_bug(run)
 end
 
+-- Tells whether the values that the smallest run lacks are late or lost. The shrinker's runs do not
+-- wait for them, so this needs one more run.
+local function followed_up(run)
+  local may_be_late = lacks.values(run, lists.find(run.findings, lacks.may_be))
+  local waiting = may_be_late and not run.opts.recovery and reruns.run(run, { tells_late = true })
+  return follow_up.of(waiting and records.extend(run, { lateness = waiting.lateness }) or run)
+end
+
 -- Builds the timeline that explains the smallest failing run. If time is left, it repeats that run
 -- to record its messages and steps. If the repeat behaves differently, it also returns where the
 -- two runs diverged.
@@ -209,7 +219,7 @@ function shrinker.run(opts, limits, shown)
   if trials.run then
     failure.catch(keep_failing, trials) -- the time may be up
     needs_reloads = not fails_without_reloads(trials)
-    trials.run = follow_up.of(trials.run)
+    trials.run = followed_up(trials.run)
     events, parting = story_of(trials, needs_reloads)
     challenge = challenge_run.find(trials, ablation.unknown(trials.run).beyond[1] ~= nil
       or timeline.longest(trials.run.faults) > MAX_PARTITION, limits.given)

@@ -21,6 +21,7 @@
 ---| "diverged"
 ---| "defect"
 ---| "inconclusive"
+---| "unsettled"
 ---| "availability"
 ---| "no success"
 ---| "nothing to judge"
@@ -150,6 +151,8 @@ return {
     meaning = "the checker rejects a history for having too little in it" },
   { code = "checker failed", class = "gap", mark = "UNKNOWN", traits = { "gives no verdict" },
     meaning = "the checker raised an error" },
+  { code = "unsettled", class = "gap", mark = "UNKNOWN", traits = { "gives no verdict" },
+    meaning = "your checker reports errors, but the run could not wait until they are final" },
   { code = "undecided", class = "gap", mark = "UNKNOWN", traits = { "gives no verdict" },
     meaning = "the checker gave up, or cannot read the values" },
   { code = "too little", class = "gap", mark = "UNKNOWN",

@@ -46,7 +46,7 @@
 --   end of the run, after all faults. Each worker performs one operation after another, until it
 --   gets nil. After the name and the value, it may return the seconds to wait before the operation
 -- @tfield[opt] fun(history:{op,...}):boolean is_behind whether the final reads lack something that
---   may only be late. The nodes then get more time
+--   may only be late. The run repeats them while they do, and not otherwise
 -- @tfield[opt] fun(opts:table):function setup returns a function from a node's id to a request that
 --   the node gets first
 -- @tfield[opt] table services a list of services that the nodes can call, each from

@@ -87,9 +87,10 @@ function a_event:cancel() end
 
 ---Runs for some seconds, or until world:stop.
 ---@param duration number seconds
+---@param node_work? integer return early, once world:node_work has reached this
 ---@return boolean|nil # true
 ---@return string|nil # the fault of a node that ended the run
-function a_world:run(duration) end
+function a_world:run(duration, node_work) end
 
 ---Ends the run after the present event.
 function a_world:stop() end
@@ -264,6 +265,11 @@ function a_world:activity(id) end
 ---Unlike CPU time, it does not depend on the machine's speed, if the run is in virtual time.
 ---@return integer
 function a_world:work() end
+
+---Returns the part of the work that the nodes have caused, with their turns and their messages.
+---Callbacks do not count, so it is the same whether or not a command watches the run.
+---@return integer
+function a_world:node_work() end
 
 ---Interrupts the run once the simulator's cost, as world:work returns it, exceeds a limit.
 ---@param max integer the limit; 0 for none

@@ -196,7 +196,7 @@ function services.changes(plan, item)
   changes["time-limit"] = math.ceil(last.to + item.after)
   if last.name == "cut" then
     -- A node that backs off may sleep for as long as the outage has lasted.
-    changes["quiet-time"] = math.ceil(2 * last.to)
+    changes["quiet-time"] = math.ceil(2 * last.to) -- only runs in real time keep it
     changes.recovery = math.ceil(last.to)
   end
   return changes

@@ -1,14 +1,13 @@
---- Repeats a run with more time, if its nodes may only have been slow. The result is added to the
---- run's record, and sim.verdict.detect.timing makes a finding from it.
+--- Finds out whether the nodes of a failed run were only slow. The result is added to the run's
+--- record, and sim.verdict.detect.timing makes a finding from it.
 ---
---- A search (`explore`) may repeat a run several times, to measure the delay. Other commands do
---- that only with --load, or with --strict plus --recovery or --operations; otherwise they try one
---- longer run. Outside a search, the simulator's work on that longer run is limited.
+--- The run itself has waited for its missing values, see sim.run.settling. A stuck node or a
+--- client's time-out needs a repeat with a longer limit. Outside a search, the simulator's work on
+--- that repeat is limited.
 
 local decide = require "sim.verdict.decide"
 local extension = require "sim.base.extension"
 local finding = require "sim.verdict.finding"
-local lacks = require "sim.run.follow_up.lacks"
 local lateness = require "sim.run.follow_up.lateness"
 local lists = require "sim.base.lists"
 local policy = require "sim.verdict.policy"
@@ -25,7 +24,7 @@ local sources = require "sim.nemesis.sources"
 ---@field is_long boolean? true if the run has a long outage, after which nodes may back off
 ---@field has_recovery boolean? true if the user has given --recovery
 ---@field has_quiet_time boolean? true if the user has given --quiet-time
----@field budget sim.Budget? the limit on the work of the repeat, if only one repeat is allowed
+---@field is_brief boolean? true if only one repeat is allowed
 ---@field max_work integer? the amount of work at which a repeat is abandoned; nil in a search
 
 local follow_up = {}
@@ -54,28 +53,22 @@ end
 -- search did, to reach the same verdict.
 ---@param run sim.Run
 ---@return sim.Terms?
----@return sim.Wait? reason # why there is no repeat; the caller records it if values are missing
 local function terms_outside_search(run)
   local opts = run.opts
   local measures_delay = opts.load or (opts.strict and (opts.recovery or opts.operations))
-  if opts.engine.server or not (opts.engine.is_script or opts.strict or opts.load) then
+  if opts.engine.server or not (opts.engine.is_script or opts.strict or opts.load)
+    or run.turns * opts.engine.cost > MAX_WORK then
     return nil
-  elseif run.turns * opts.engine.cost > MAX_WORK then
-    return nil, { is_too_large = true }
-  end
-  local budget = reruns.budget(run)
-  if measures_delay then
-    return { max_work = budget.max_work + MEASURING_WORK }
-  elseif finding.first(run.findings, "script error") then
+  elseif measures_delay then
+    return { max_work = reruns.max_work(run) + MEASURING_WORK }
+  elseif finding.first(run.findings, "script error") or has_own_code(run) then
     return nil
-  elseif has_own_code(run) then
-    return nil, { gap = "own code" }
   end
-  return { budget = budget, max_work = budget.max_work }
+  return { is_brief = true, max_work = reruns.max_work(run) }
 end
 
---- Repeats a run with more time if its nodes may only have been slow, and returns the run's record
---- with the outcome added. This may close the run's world.
+--- Returns the run's record, with the result of giving its nodes more time. This may close the
+--- run's world.
 ---@param run sim.Run
 ---@param terms sim.Terms? nil outside a search
 ---@return sim.Run run
@@ -84,27 +77,15 @@ function follow_up.of(run, terms)
   if not run.timers or run.interrupted then
     return run
   end
-  local decision, reason = decide(run.findings, policy.of(run, "search")), nil
-  if not terms then
-    terms, reason = terms_outside_search(run)
-  end
-  if not terms then
-    if reason and lacks.values(run, decision.cause) then
-      return results.amend(run, { wait = reason })
-    elseif reason and lacks.calls(run, decision.cause) then
-      reason.is_of_calls = true
-      return results.amend(run, { wait = reason })
-    end
-    return run
-  end
-  do
+  local decision = decide(run.findings, policy.of(run, "search"))
+  terms = terms or terms_outside_search(run)
+  if terms then
     local _ <close> = run.world -- close this world before a repeat opens another
   end
-  if slow_replies.may_explain(run, decision.cause) then
-    local slow_reply = slow_replies.find(run, decision.cause, terms)
-    if slow_reply or terms.budget then
-      return results.amend(run, { slow_reply = slow_reply })
-    end
+  local slow_reply = terms and slow_replies.may_explain(run, decision.cause)
+    and slow_replies.find(run, decision.cause, terms)
+  if slow_reply then
+    return results.amend(run, { slow_reply = slow_reply })
   end
   local wait, extended = lateness.find(run, decision, terms)
   return wait and results.amend(run, { wait = wait }) or run, extended

@@ -1,13 +1,14 @@
---- Distinguishes late values and replies from lost values and stuck nodes. It repeats the run with
---- enough time for the program's slow timers. If that extended run passes, the program was only
---- late, and the user can allow the delay with the extended run's options.
+--- Distinguishes late values and replies from lost values and stuck nodes. The run has already
+--- waited for its values. For a stuck node, it is repeated with a longer --recovery. If the longer
+--- run passes, the program was only late, and the user can allow the delay with an option.
 
 local ending = require "sim.diagnosis.ending"
 local finding = require "sim.verdict.finding"
 local json = require "hearsay.json"
-local lacks = require "sim.run.follow_up.lacks"
+local lacks = require "sim.run.settling.lacks"
 local lists = require "sim.base.lists"
 local more_time = require "sim.run.follow_up.more_time"
+local own_workload = require "sim.run.settling.own_workload"
 local policy = require "sim.verdict.policy"
 local reruns = require "sim.run.reruns"
 local timeline = require "sim.record.timeline"
@@ -15,8 +16,7 @@ local timing = require "sim.record.timing"
 
 local lateness = {}
 
-local MINUTE = 60
-local PRECISION = 1.05 -- bisection measures a delay to within this factor
+local MARGIN = 2 -- we suggest this many times the delay, since other seeds may take longer
 
 -- Returns the delay that a search tolerates: the user's --recovery, or else time to back off after
 -- a long outage. It is 0 if `options` extend a limit that the user has set.
@@ -32,7 +32,7 @@ local function allowance(run, terms, options)
   elseif terms.has_recovery then
     return run.opts.recovery
   end
-  return timing.had_long_outage(run) and math.ceil(math.max(MINUTE, 2 * timing.outage(run))) or 0
+  return timing.back_off(run)
 end
 
 -- Returns the time from the end of the load until the recorded wait for the nodes ended. Returns 0
@@ -81,30 +81,6 @@ local function is_fixed_by_time(run, cause, extended)
   end)
 end
 
--- Finds the shortest quiet time with which the run passes, by bisection. Polling the nodes in one
--- run would not work, because a read may itself trigger the repair.
----@param run sim.Run
----@param cause sim.Finding
----@param options table<string, number> options with which the run is known to pass
----@param allowed number the seconds of delay that are tolerated; the bisection stops there
----@return number # a sufficient quiet time in seconds; near the shortest if it exceeds `allowed`
-local function bisect_quiet(run, cause, options, allowed)
-  local low, high = run.opts.quiet_time or timing.QUIET, options["quiet-time"]
-  while high > math.max(allowed, low + 2, low * PRECISION) do
-    local middle = low < allowed and allowed or math.ceil(math.sqrt(math.max(1, low) * high))
-    local other = reruns.run(run,
-      { changes = { recovery = options.recovery, ["quiet-time"] = middle } })
-    if not other then
-      break
-    elseif is_fixed_by_time(run, cause, other) then
-      high = middle
-    else
-      low = middle
-    end
-  end
-  return high
-end
-
 -- Returns the pending timer of the user's script, if the script has exactly one.
 ---@param run sim.Run
 ---@return {seconds: number, place: string}?
@@ -117,76 +93,73 @@ local function only_timer(run)
     or nil
 end
 
--- Repeats a run with more time and, if it then passes, measures how late the nodes were. If
--- `terms.budget` allows only one repeat, the result may be just an upper bound.
+-- Returns the result of the run's own wait for its values.
 ---@param run sim.Run
 ---@param cause sim.Finding
----@param options table<string, number>
----@param allowed number a delay up to this many seconds need not be measured precisely
+---@return sim.Wait
+---@return sim.Run? # the run with the later reads, if it passed
+local function of_values(run, cause)
+  local waited = assert(run.lateness)
+  local seconds, extended = waited.wait.seconds, waited.extended
+  if not (extended and is_fixed_by_time(run, cause, extended)) then
+    return waited.wait
+  end
+  local delay = { seconds = seconds, missed_seconds = waited.missed_seconds, is_of_values = true,
+    cured = reruns.cured(run, extended), timer = only_timer(run) }
+  return { options = { ["quiet-time"] = MARGIN * seconds }, delay = delay }, extended
+end
+
+-- Repeats a run whose nodes do not answer with a longer --recovery. If it then passes, this
+-- measures how late the nodes were.
+---@param run sim.Run
+---@param cause sim.Finding
 ---@param terms sim.Terms
+---@param is_long boolean whether the run had a long outage
 ---@return sim.Wait
 ---@return sim.Run? # the longer run, if it passed
-local function wait_longer(run, cause, options, allowed, terms)
-  local budget = terms.budget
-  local extended, gap = reruns.run(run,
-    { changes = options, budget = budget, max_work = terms.max_work })
-  if not extended then
-    return { gap = gap }
-  elseif budget and budget.quiet_time and options["quiet-time"] then
-    options["quiet-time"], gap = budget.quiet_time, "bound"
+local function of_answers(run, cause, terms, is_long)
+  local recovery, unreached = more_time(run, is_long, terms)
+  if not recovery then
+    return { unreached = unreached }
   end
-  if not is_fixed_by_time(run, cause, extended) then
-    local ended = budget and lists.find(extended.findings, function(found)
-      return (found.class == "limit" or found.class == "crash") and not reruns.shows(run, found)
-    end)
-    if ended and ended.class == "limit" then
-      return { gap = "failed" }
-    end
-    return { options = options, gap = not ended and gap or nil,
-      crash = ended and (ended.evidence.summary or ended.code) }
+  local options = { recovery = recovery }
+  local extended, gap = reruns.run(run, { changes = options, max_work = terms.max_work })
+  if not extended then
+    return { gap = gap, unreached = unreached }
+  elseif not is_fixed_by_time(run, cause, extended) then
+    return { options = options, unreached = unreached }
+  end
+  local waited = extended.lateness
+  if waited and waited.extended then -- its values were late too
+    options["quiet-time"], extended = MARGIN * waited.wait.seconds, waited.extended
   end
   local delay = { seconds = waited_in(extended), cured = reruns.cured(run, extended),
-    timer = only_timer(run),
-    is_of_values = options["quiet-time"] ~= nil
-      or extended.history[#extended.history].round ~= nil }
-  if options["quiet-time"] and delay.seconds == 0 then
-    if budget then
-      delay.seconds, delay.is_at_most = options["quiet-time"], true
-    else
-      delay.seconds = bisect_quiet(run, cause, options, allowed)
-    end
-  end
-  return { options = options, delay = delay }, extended
+    timer = only_timer(run), is_of_values = extended.history[#extended.history].round ~= nil }
+  return { options = options, delay = delay, unreached = unreached }, extended
 end
 
 ---@param run sim.Run
 ---@param decision sim.Decision
----@param terms sim.Terms
+---@param terms sim.Terms?
 ---@return sim.Wait?
 ---@return sim.Run? extended
 local function of_failure(run, decision, terms)
   local cause = assert(decision.cause)
-  local is_long = terms.is_long or (run.opts.engine.is_script and timing.had_long_outage(run))
+  local is_long = terms and terms.is_long
+    or run.opts.engine.is_script and timing.had_long_outage(run)
   local has_no_final_answer = is_long and decision.valid == "unknown" and run.opts.recovery ~= nil
     and ending.unchecked(run)[1] ~= nil
-  local is_stuck = cause.code == "stuck" or has_no_final_answer
-  local of_values = is_stuck and lists.find(run.findings, lacks.may_be)
-  local lack = { answers = is_stuck, is_after_long_outage = is_long == true,
-    values = lacks.values(run, of_values or cause) }
-  if not (lack.answers or lack.values) then
-    return nil
+  local wait, extended
+  if terms and (cause.code == "stuck" or has_no_final_answer) then
+    wait, extended = of_answers(run, cause, terms, is_long == true)
+  elseif run.lateness and lacks.may_be(cause) then
+    wait, extended = of_values(run, cause)
   end
-  local options, unreached = more_time(run, lack, terms)
-  if not next(options) then
-    return { unreached = unreached }
+  if not (terms and terms.patience and wait and wait.delay) then
+    return wait
   end
-  local allowed = terms.patience and allowance(run, terms, options) or 0
-  local wait, extended = wait_longer(run, cause, options, allowed, terms)
-  wait.unreached = unreached
-  if wait.delay and allowed > 0 and wait.delay.seconds <= allowed then
-    return wait, extended
-  end
-  return wait
+  local allowed = allowance(run, terms, wait.options)
+  return wait, allowed > 0 and wait.delay.seconds <= allowed and extended or nil
 end
 
 -- Repeats the run without faults, and returns whether its first final reads lack values too.
@@ -203,13 +176,14 @@ local function is_late_anyway(run)
 end
 
 -- Reports a delay for a run that passed only because its final reads were repeated. This needs
--- --strict. Real servers are exempt, because a queue, for example, may use all of --recovery.
+-- --strict. Real servers are exempt, because a queue, for example, may use all of --recovery. So
+-- is a user's workload without a deadline.
 ---@param run sim.Run
 ---@param terms sim.Terms
 ---@return sim.Wait?
 local function of_pass(run, terms)
   if not run.opts.strict or run.opts.engine.server or terms.has_recovery
-    or waited_in(run) <= allowance(run, terms, {}) then
+    or own_workload.reads_again(run) or waited_in(run) <= allowance(run, terms, {}) then
     return nil
   end
   local delay = { seconds = waited_in(run), cured = json.array(), is_of_values = true,
@@ -217,11 +191,11 @@ local function of_pass(run, terms)
   return { options = { recovery = run.opts.recovery }, delay = delay }
 end
 
---- Repeats a run with more time if values or replies were missing, and says whether that helped.
---- Returns nil if there is nothing to report.
+--- Says whether more time has helped a run that lacked values or replies. Returns nil if there is
+--- nothing to report.
 ---@param run sim.Run a run that has a finding, or has repeated its final reads
 ---@param decision sim.Decision
----@param terms sim.Terms
+---@param terms sim.Terms? nil if the run must not be repeated
 ---@return sim.Wait?
 ---@return sim.Run? extended # the longer run, if it passed with a delay that the search tolerates
 function lateness.find(run, decision, terms)
@@ -229,7 +203,7 @@ function lateness.find(run, decision, terms)
     return of_failure(run, decision, terms)
   end
   local last = run.history[#run.history]
-  return last and last.round and of_pass(run, terms) or nil
+  return terms and last and last.round and of_pass(run, terms) or nil
 end
 
 return lateness

@@ -47,8 +47,7 @@ function slow_replies.find(run, cause, terms)
     world:after((first_us - 1 - world:now_us()) / 1e6,
       function() get_run().timeout = LONG_TIMEOUT end)
   end
-  local extended = reruns.run(run,
-    { budget = terms.budget, max_work = terms.max_work, on_start = raise_timeout })
+  local extended = reruns.run(run, { max_work = terms.max_work, on_start = raise_timeout })
   if not extended or reruns.shows(extended, cause) then
     return nil
   end

@@ -6,7 +6,6 @@ local culprits = require "sim.run.recovery.culprits"
 local extension = require "sim.base.extension"
 local lists = require "sim.base.lists"
 local readiness = require "sim.run.recovery.readiness"
-local service_calls = require "sim.run.recovery.service_calls"
 local stats = require "sim.checkers.stats"
 local timeline = require "sim.record.timeline"
 
@@ -77,10 +76,6 @@ return {
     end,
     steps = require "sim.run.recovery.more_load" },
 
-  { name = "service calls", phase = "history",
-    demand = "the checker also sees the calls to your own services that nodes repeat late",
-    applies = service_calls.may_be_open, steps = service_calls },
-
   { name = "last changes", phase = "history",
     demand = "with `--read-back`, every change can be read",
     applies = function(run) return run.opts.read_back and not run.opts.load end,
@@ -98,6 +93,11 @@ return {
     applies = function(run) return run.opts.converge end,
     seconds = function(run) return not run.opts.engine.is_virtual and 5 or nil end,
     steps = require "sim.run.recovery.converge" },
+
+  { name = "late values", phase = "probes",
+    demand = "values that are still missing get their time before any probe writes",
+    applies = function(run) return run.opts.recovery and not run.is_control end,
+    steps = require "sim.run.settling.late_values" },
 
   { name = "serves", phase = "probes",
     demand = "each node answers each kind of operation",

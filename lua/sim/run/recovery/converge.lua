@@ -88,16 +88,25 @@ local function ask_all(run, seconds)
   return all
 end
 
+--- Returns the data of the nodes that have to answer, and sets `run.content_reads`.
+---@param run sim.Driver
+---@param seconds number how long each operation is retried
+---@return sim.Contents[]
+local function read(run, seconds)
+  run.content_reads = {}
+  local all = ask_all(run, seconds)
+  if not readiness.has_majority(run) then
+    return lists.filter(all, function(found) return not found.error end)
+  end
+  return all
+end
+
 ---@param run sim.Driver
 ---@param progress sim.Progress
 ---@return boolean
 local function attempt(run, progress)
   run:wait(timing.QUIET)
-  run.content_reads = {}
-  local all = ask_all(run, progress.seconds)
-  if not readiness.has_majority(run) then
-    all = lists.filter(all, function(found) return not found.error end)
-  end
+  local all = read(run, progress.seconds)
   if all[1] then
     run.contents = all
   else
@@ -106,4 +115,4 @@ local function attempt(run, progress)
   return true
 end
 
-return { attempt = attempt }
+return { attempt = attempt, read = read }

@@ -20,6 +20,7 @@ local FINAL_LIMIT = 10 -- seconds in which final operations may begin
 -- more final operations than this at one instant mean that `final` never ends
 local MAX_AT_ONCE = 100000
 
+--- Performs the final operations once, and appends them to the history.
 ---@param run sim.Driver
 ---@param workers table[]
 ---@param generator function? default: the workload's `final`
@@ -106,10 +107,10 @@ local function attempt(run, progress)
   end
   local quiet = opts.quiet_time or timing.QUIET
   if final_lists.applies(run) then
-    run:be_quiet(math.max(0, quiet - final_lists.SECONDS))
+    run:wait(math.max(0, quiet - final_lists.SECONDS))
     final_lists.check(run, math.min(quiet, final_lists.SECONDS))
   else
-    run:be_quiet(quiet)
+    run:wait(quiet)
   end
   if opts.recovery and run.rules.before_final and not progress.has_read then
     perform(run, lists.filter(run.workers, function(worker)
@@ -117,6 +118,7 @@ local function attempt(run, progress)
     end), run.rules.before_final)
   end
   progress.has_read = true
+  run.before_final_count = run.before_final_count or #run.history
   perform(run, run.workers)
   if opts.idle and opts.recovery and not opts.engine.server and readiness.has_majority(run) then
     retry_unanswered(run, first)
@@ -138,4 +140,4 @@ local function finish(run, progress, has_passed)
   end
 end
 
-return { attempt = attempt, finish = finish }
+return { attempt = attempt, finish = finish, perform = perform }

@@ -7,6 +7,7 @@ local format = require "sim.base.format"
 local items_of = require "sim.show.account.items"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
+local phrases = require "sim.show.account.phrases"
 local sorted = require "hearsay.sorted"
 local timeline = require "sim.record.timeline"
 local timing = require "sim.record.timing"
@@ -16,11 +17,18 @@ local words = {}
 
 ---@type table<sim.WaitGap, string>
 local GAPS = {
-  ["own code"] = "runs with a custom workload or fault are not repeated with a longer wait",
   bound = "a longer wait would take too long to simulate",
-  interrupted = "the repeat with a longer wait was interrupted",
+  interrupted = "the longer wait was interrupted",
   failed = "the repeat with a longer wait ran out of memory or hit another limit",
 }
+
+local IN_VIRTUAL_TIME = "In virtual time, as under explore, a run can wait for an hour."
+
+---@type sim.Phrase
+function words.unsettled(found, run)
+  return ("%s so far, but %s"):format(phrases.refuted(found, run), run.wait.is_real_time
+    and "a run in real time cannot wait longer" or "the nodes are too busy to wait longer")
+end
 
 ---@param run sim.Run
 ---@return string
@@ -30,9 +38,10 @@ function words.delay(_, run)
     return delay.is_of_values and "some values arrived only after the final reads"
       or "the nodes recover late: they serve only if the run waits longer"
   end
-  local text = ("%s about %s s after the load, %s"):format(
+  local from = delay.missed_seconds and format.whole(delay.missed_seconds) .. " to" or "about"
+  local text = ("%s %s %s s after the load, %s"):format(
     delay.is_of_values and "some values arrived only" or "the nodes recover late: they serve",
-    format.whole(math.floor(delay.seconds + 0.5)),
+    from, format.whole(math.floor(delay.seconds + 0.5)),
     timeline.is_fault_free(run) and "without any fault"
       or ("which had an outage of %g s"):format(math.ceil(timing.outage(run) * 10) / 10))
   return delay.needs_no_fault and text .. ". Without the faults they do not arrive in time either"
@@ -93,19 +102,31 @@ function words.missed_limit(found, judged)
       has_messages = not missed or missed[1].key == "servers" } } }
 end
 
+-- Describes a wait after which the run still failed.
 ---@param run sim.Run
----@param options string the options with which the run was extended
 ---@return string
-local function waited_in_vain(run, options)
+local function waited_in_vain(run)
   local wait, workload = assert(run.wait), run.results.workload
-  local quiet_time = wait.options["quiet-time"]
+  local seconds = format.whole(wait.seconds)
   if wait.crash then
-    return ("The run also fails with %s: %s"):format(options, format.clean(wait.crash))
-  elseif quiet_time and workloads.get(run.workload).spreads
-    and (workload["lost-count"] or 0) > 0 then
-    return ("The values were still missing %g s after the load."):format(quiet_time)
+    return ("The run also fails within %s s after the load: %s"):format(seconds,
+      format.clean(wait.crash))
   end
-  return ("The run also fails with %s."):format(options)
+  local is_missing = workloads.get(run.workload).spreads and (workload["lost-count"] or 0) > 0
+  local failure = is_missing and "The values were still missing" or "The run still failed"
+  local text = ("%s %s s after the load."):format(failure, seconds)
+  if wait.busy and not wait.is_undecided then
+    return text .. " The nodes are too busy to wait longer, unless you raise --quiet-time."
+  end
+  return text
+end
+
+---@param busy sim.Busy
+---@return string
+local function too_busy(busy)
+  local sent = busy.messages > 0
+    and (", and the nodes had sent %s"):format(format.count(busy.messages, "message")) or ""
+  return ("By then %s had woken up %s%s."):format(busy.node, format.count(busy.turns, "time"), sent)
 end
 
 --- Returns the items about waiting longer for late values or slow recovery. They name the options
@@ -122,26 +143,29 @@ function words.waits(run)
     return ("--%s %g"):format(name, wait.options[name])
   end), " ")
   local late = finding.with(run.findings, "delay")
-  local gap = GAPS[wait.is_too_large and "bound" or wait.gap]
+  local gap = GAPS[wait.gap]
   if late then
     add("If intended", "options", ("%sTo allow this delay, add %s%s."):format(
       late.code == "late" and ("Maelstrom waits %d s before the final reads. "):format(timing.QUIET)
         or "", options, late.evidence.effects[1] and "" or " to explore"))
   elseif gap then
     local is_stuck = finding.first(run.findings, "stuck")
-    add("Not tried", "options", ("%s: %s%s. To find out, raise %s."):format(
-      is_stuck and "The nodes may recover later"
-        or wait.is_of_calls and "The nodes may call a service later" or "The values may be late",
-      options and ("a repeat with %s failed too, and "):format(options) or "", gap,
+    add("Not tried", "options", ("%s: %s. To find out, raise %s."):format(
+      is_stuck and "The nodes may recover later" or "The values may be late", gap,
       is_stuck and "--recovery" or "--quiet-time"), "not waited")
+  elseif wait.is_undecided then
+    add("Waited", "options", ("%s %s To set a deadline, or to wait longer, use --quiet-time.")
+      :format(waited_in_vain(run), wait.is_real_time and IN_VIRTUAL_TIME or too_busy(wait.busy)),
+      "not waited")
   elseif wait.unreached then
     add("Not tried", "options", ("Waiting for the nodes' timer of %d s would take too long to "
       .. "simulate. If that timer repairs the failure, raise --recovery and --quiet-time.")
       :format(wait.unreached))
   end
-  if options and not (wait.delay or gap) then
+  if (options or wait.seconds) and not (wait.delay or wait.is_undecided or gap) then
     add("Waited", timing.had_long_outage(run) and "options" or "history",
-      waited_in_vain(run, options), "waited")
+      wait.seconds and waited_in_vain(run) or ("The run also fails with %s."):format(options),
+      "waited")
   end
   return items
 end

@@ -71,6 +71,7 @@ return {
     evidence = history.checked },
   ["checker failed"] = { phrase = phrases.checker_failed, evidence = nodes.checker_failed,
     topic = "remark" },
+  ["unsettled"] = { phrase = timing.unsettled, evidence = history.checked },
   ["undecided"] = { phrase = phrases.unknown, evidence = history.checked },
   ["too little"] = { phrase = phrases.unknown, evidence = history.checked },
   ["no final read"] = { phrase = phrases.no_final_read, headline = "doubt" },

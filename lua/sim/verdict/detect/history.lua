@@ -71,6 +71,8 @@ local function judge_result(run, report, result)
       { evidence = evidence })
   elseif has_too_little(workload, result) then
     report("nothing to judge", { evidence = evidence })
+  elseif run.wait and run.wait.is_undecided then
+    report("unsettled", { evidence = evidence })
   else
     evidence.summary = workload.excuse and workload.excuse(result) or nil
     evidence.symptoms = workload.symptoms and workload.symptoms(result)

@@ -120,7 +120,7 @@ describe("one judge:", function()
   it("lost values are not late", function()
     local grade = challenge("3c", sh:write("once.lua", ONCE))
     assert.equal("history", grade[KEY].kind)
-    assert.matches("Waited: The values were still missing 60 s after", sim("check").out)
+    assert.matches("Waited: The values were still missing 3%d%d s after", sim("check").out)
   end)
 
   it("a counter is late on many nodes #full", function()

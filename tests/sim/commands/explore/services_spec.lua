@@ -48,35 +48,6 @@ end
 local ALL_PASSED = { ["lost request"] = "passed", ["lost reply"] = "passed",
   ["late message"] = "passed", outage = "passed" }
 
-describe("a failed test without faults", function()
-  local HINT = "The nodes may call a service later: .*raise %-%-quiet%-time"
-  local LATER = [[
-    node.after(7, function() send(user) end)
-    return { type = "signup_ok" }]]
-
-  it("names the waits of nodes that may still call a service, and how to outlast them", function()
-    local ran = sim("test --time-limit 10 " .. node_with(LATER))
-    assert.equal(1, ran.status)
-    assert.matches(HINT, ran.out)
-    assert.matches("node%.lua:%d+: [^\n]*due within", ran.out)
-    assert.equal(0, sim("test --time-limit 10 --quiet-time 10 " .. node_with(LATER)).status)
-  end)
-
-  it("does not suggest late calls after time-outs, for which the run has waited", function()
-    local ran = sim("test --time-limit 2 --node-count 1 " .. node_with([[
-      node.rpc("mailer", { type = "send_mail", to = user }, 1)
-      node.rpc("mailer", { type = "send_mail", to = user }, 1)]], "node.every(1, function() end)"))
-    assert.matches("got 2 mails", ran.out)
-    assert.not_matches("call a service later", ran.out)
-  end)
-
-  it("does not suggest a longer wait if no node has work left", function()
-    local ran = sim("test --time-limit 10 " .. node_with([[return { type = "signup_ok" }]]))
-    assert.matches("got 0 mails", ran.out)
-    assert.not_matches("quiet%-time", ran.out)
-  end)
-end)
-
 describe("a cut", function()
   local TWO_SIGNUPS = [=[ -w signups.lua --node-count 2 --time-limit 20 ]=]
     .. [=[--load '[[0.5,0,"signup","early"],[2,0,"signup","a"],[2,1,"signup","b"]]' ]=]
@@ -133,13 +104,13 @@ describe("a search", function()
     assert.equal("failed", marks_of(found).outage)
   end)
 
-  it("says beside a failure that a node may still make its call", function()
-    local ran = sim("explore --seeds 10 " .. node_with([[
+  it("waits for a node that pauses for half an hour after a failed call", function()
+    local found = results("explore --seeds 4 " .. node_with([[
       node.spawn(function()
         while not send(user) do node.sleep(1800) end
       end)
       return { type = "signup_ok" }]]))
-    assert.matches("got 0 mails.*\nChecks off: late calls to services: .*%-%-quiet%-time", ran.out)
+    assert.same({ 4, ALL_PASSED }, { found["valid-count"], marks_of(found) })
   end)
 
   it("finds a definite error after calls that have only timed out", function()

@@ -11,6 +11,12 @@ local function pending_of(verdict)
   end).text
 end
 
+-- Asserts that the range in which a text says that values arrived contains a time.
+local function assert_around(seconds, text)
+  local from, to = text:gsub(",", ""):match("arrived only (%d+) to (%d+) s after the load")
+  assert.is_true(tonumber(from) <= seconds and seconds <= tonumber(to), text)
+end
+
 -- Its reads come from a copy, which a timer renews.
 local CACHE = [[local node = require "hearsay"
   local values = require("hearsay.seen").new()
@@ -73,11 +79,13 @@ describe("a search", function()
 
   it("waits for a long sleep too, or says that it cannot", function()
     local late = failure_of(explore(SLEEPER, ALONE))
-    assert.matches("arrived only about [89]%d%d s", late.headline)
+    assert_around(880, late.headline)
     assert.matches("mine.lua:4: a task waiting up to 8%d%d s more", pending_of(late))
     local busy = explore(SLEEPER .. " node.on_init(function() node.every(0.005, node.now) end)",
       ALONE)
-    assert.matches("timer of 900 s would take too long", json.encode(busy.failures[1]))
+    assert_around(880, failure_of(busy).headline)
+    local too_busy = explore(SLEEPER .. " node.every(0.0002, node.now)", ALONE)
+    assert.matches("too busy to wait longer", json.encode(too_busy.failures[1]))
   end)
 
   it("accepts a backoff of up to twice a long outage", function()
@@ -108,12 +116,12 @@ describe("a search", function()
       for key, value in pairs(require "sim.workloads.g_set") do workload[key] = value end
       workload.is_behind = nil
       return workload]])
-    for _, workload in ipairs({ "g-set", plain }) do
-      local found = explore(script, "--seeds 21 -w " .. workload)
-      assert.same({ 0, "late recovery" }, { found["invalid-count"], found.doubts[1].kind })
-      assert.matches("about [89]%d%d s after the load, which had an outage of 64 s$",
-        found.doubts[1].text)
-    end
+    local found = explore(script, "--seeds 21 -w g-set")
+    assert.same({ 0, "late recovery" }, { found["invalid-count"], found.doubts[1].kind })
+    assert.matches("s after the load, which had an outage of 64 s$", found.doubts[1].text)
+    assert_around(880, found.doubts[1].text)
+    found = explore(script, "--seeds 21 -w " .. plain) -- a user's workload sets no deadline
+    assert.same({ 0, {} }, { found["invalid-count"], found.doubts })
   end)
 
   it("reads again between two runs of a job that refuses requests", function()

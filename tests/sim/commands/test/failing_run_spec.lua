@@ -1,6 +1,6 @@
 -- #slow
--- A failing run is repeated at most once, and its next command shows the same finding. Its screens
--- are in tests/sim/screens.
+-- A failing run waits for its values, and its next command shows the same finding. Its screens are
+-- in tests/sim/screens.
 
 local finding = require "sim.verdict.finding"
 local json = require "hearsay.json"
@@ -48,44 +48,41 @@ local function ending_of(out)
   error("no mark on the last screen of:\n" .. out)
 end
 
-describe("the repeat", function()
+describe("the wait for late values", function()
   local follow_up = require "sim.run.follow_up"
   local options = require "sim.options"
   local runner = require "sim.run.runner"
 
-  -- Returns the run with its follow-up, and the repeats. `before` precedes each of them.
-  local function follow(script, before, ...)
-    local real, repeats = runner.run, {}
+  -- Returns the run with its follow-up, and the work of its world. No second run may start.
+  local function follow(script, ...)
     local opts = options.describe({ sh:write("mine.lua", script), "--node-count", "3",
       "--time-limit", "5", ... })
-    local first = assert(real(opts))
+    local first = assert(runner.run(opts, { tells_late = true }))
+    local world <close> = first.world
+    local work, real = world:work(), runner.run
     local _ <close> = setmetatable({}, { __close = function() runner.run = real end })
-    function runner.run(...)
-      assert.error_matches(function() first.world:now_us() end, "closed")
-      if before then
-        before()
-      end
-      local other = real(...)
-      table.insert(repeats, other.world:work())
-      return other
-    end
-    return follow_up.of(first), repeats
+    function runner.run() error("a second run") end
+    return follow_up.of(first), work
   end
 
-  it("is one run, after the first world has closed", function()
-    local late, repeats = follow(LATE, nil, "--strict")
-    assert.same({ "late", 1 }, { late.decision.cause.code, #repeats })
+  it("is part of the same run, and leaves its record as it is", function()
+    local late = follow(LATE)
+    assert.equal("late", late.decision.cause.code)
+    local plain = assert(runner.run(late.opts))
+    local _ <close> = plain.world
+    assert.same({ plain.fingerprint, #plain.history, plain.counts },
+      { late.fingerprint, #late.history, late.counts })
   end)
 
-  it("waits until a quick timer has served each peer in turn", function()
+  it("lasts until a quick timer has served each peer in turn", function()
     local late = follow(NODE .. [[local turn = 0 node.every(10, function()
       turn = turn % #node.peers + 1
       node.send(node.peers[turn], { type = "news", values = values })
-    end)]], nil, "--strict", "--node-count", "15")
-    assert.same({ "late", 150 }, { late.decision.cause.code, late.wait.options["quiet-time"] })
+    end)]], "--node-count", "15")
+    assert.equal("late", late.decision.cause.code)
   end)
 
-  it("reads early if the nodes are busy, and names a wait that passes", function()
+  it("names a wait that passes, although the nodes are busy", function()
     local script = LATE .. "node.every(3000, print) node.every(0.02, node.now)"
     local late = follow(script)
     local quiet = late.wait.options["quiet-time"]
@@ -94,25 +91,23 @@ describe("the repeat", function()
   end)
 
   it("counts bytes as work", function()
-    local lost, repeats = follow(NODE .. [[local pad = ("x"):rep(100000)
+    local lost, work = follow(NODE .. [[local pad = ("x"):rep(100000)
       node.on("pad", function() end)
       node.every(0.5, function() node.send(node.peers[1], { type = "pad", pad = pad }) end)]])
-    assert.same({ "history", "bound" }, { lost.decision.cause.code, lost.wait.gap })
-    assert.is_true(repeats[1] < 3 * lost.work)
+    assert.same({ "history", true }, { lost.decision.cause.code, lost.wait.busy.messages > 0 })
+    assert.is_true(work < 3.1 * lost.work)
   end)
 
-  it("is bounded with --load too", function()
-    local lost = follow(NODE .. [[local pad = ("x"):rep(500000)
-      node.on("pad", function() end)
-      node.after(40, function()
-        node.every(0.001, function() node.send(node.peers[1], { type = "pad", pad = pad }) end)
-      end)]], nil, "--load", '[[1,0,"broadcast",7]]')
-    assert.same({ "history", "bound" }, { lost.decision.cause.code, lost.wait.gap })
+  it("ends in the middle of a burst", function()
+    local lost, work = follow(NODE .. "node.after(40, function() node.every(1e-6, node.now) end)")
+    assert.same({ "history", true }, { lost.decision.cause.code, lost.wait.busy.turns > 10000 })
+    assert.is_true(work < 100000)
   end)
 
-  it("leaves the first verdict if it lacks memory", function()
-    local lost = follow(LATE, function() error("not enough memory", 0) end)
-    assert.same({ "history", "failed" }, { lost.decision.cause.code, lost.wait.gap })
+  it("leaves the first verdict if a node exits", function()
+    local lost = follow(NODE .. "node.after(40, function() os.exit(3) end)")
+    assert.equal("history", lost.decision.cause.code)
+    assert.is_string(lost.wait.crash)
   end)
 
   it("leaves the first verdict to be stored at an interrupt", function()
@@ -125,16 +120,13 @@ describe("the repeat", function()
   end)
 
   it("does not follow a script error", function()
-    assert.same({}, select(2, follow(LATE .. "node.after(1, function() error('oh') end)")))
+    assert.is_nil(follow(LATE .. "node.after(1, function() error('oh') end)").wait)
   end)
 
-  it("does not call a user's workload or fault again", function()
+  it("also follows a user's fault", function()
     -- Any path counts as a user's file. A temporary one would give the fault other random numbers.
-    for option, path in pairs({ ["-w"] = "lua/sim/workloads/broadcast.lua",
-      ["--nemesis"] = "lua/sim/nemesis/faults/pause.lua" }) do
-      local lost, repeats = follow(LATE, nil, option, path)
-      assert.same({ "own code", {} }, { lost.wait.gap, repeats })
-    end
+    local late = follow(LATE, "--nemesis", "lua/sim/nemesis/faults/pause.lua")
+    assert.equal("late", late.decision.cause.code)
   end)
 end)
 

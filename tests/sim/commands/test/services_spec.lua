@@ -102,7 +102,7 @@ describe("a workload's service", function()
   end
 
   it("still gets a call that a node repeats long after the load", function()
-    for _, waits in ipairs({ { 9 }, { 30 }, { 30, 60 } }) do
+    for _, waits in ipairs({ { 9 }, { 30 }, { 30, 60 }, { 400 } }) do
       local script = slow(table.unpack(waits)) .. " --concurrency 2n"
       assert.same({ "user1 got 2 mails" },
         results(script .. " key=false" .. LOST_REPLY).workload.errors)
@@ -117,10 +117,7 @@ describe("a workload's service", function()
     assert.matches("times out after 30.000 s.* sends send_mail .* Errors: user1 got 2 mails", story)
   end)
 
-  it("is said to be unchecked if a call stays open", function()
-    local words = slow(400) .. " key=false" .. LOST_REPLY
-    assert.matches("a handler still waits at .*slow.lua:9", results(words).warnings[1].text)
-    assert.is_false(results(words .. " --quiet-time 400")["valid?"])
+  it("is said to be unchecked in real time", function()
     assert.matches("real time does not wait",
       results("signup.lua --real-time" .. LOST_REPLY).warnings[1].text)
   end)

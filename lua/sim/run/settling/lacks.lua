@@ -3,7 +3,6 @@
 local finding = require "sim.verdict.finding"
 local histories = require "sim.record.history"
 local lists = require "sim.base.lists"
-local timeline = require "sim.record.timeline"
 
 local lacks = {}
 
@@ -37,21 +36,6 @@ function lacks.values(run, found)
     return may_be_late and reads_in_the_end
   end
   return run.rules.is_behind(histories.for_checker(run.history))
-end
-
---- Whether a finding might only mean that the nodes had not yet made their calls to a declared
---- service. Without a fault, a time-out, a quiet time or final reads, the checker sees the
---- service's state as soon as the load ends, even if a timer or a task would still call it.
----@param run sim.Run
----@param found sim.Finding?
----@return boolean
-function lacks.calls(run, found)
-  local has_waited = run.opts.quiet_time or run.rules.final or not timeline.is_fault_free(run)
-    or lists.find(run.history, function(op) return op.outcome == "info" end)
-  if has_waited or not (run.services and run.pending and found) then
-    return false
-  end
-  return finding.refutes_history(found)
 end
 
 return lacks

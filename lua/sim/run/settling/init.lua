@@ -1,0 +1,217 @@
+--- Lets a run go on after its load, until nothing is pending or its outcome has stopped changing.
+---
+--- We cannot tell which timer leads to a missing value or to a second call, and a node may keep due
+--- times in its own tables. So the wait ignores the nodes' state, and looks at the outcome in
+--- growing steps. Work bounds it, so in virtual time it ends at the same point on every machine.
+
+local lists = require "sim.base.lists"
+local timers = require "sim.run.recovery.timers"
+local timing = require "sim.record.timing"
+
+--- What one look at a run has shown.
+---@class sim.Look
+---@field is_good boolean
+---@field extent integer? how much is wrong; a failure whose extent changes is still changing
+---@field is_read boolean? true if the next look reads from the nodes. Time alone can change what a
+---   read shows, as when a cache expires
+---@field is_last boolean? true if no further wait can change the answer
+
+---@class sim.Question
+---@field first sim.Look the outcome before the wait
+---@field look fun(): sim.Look
+---@field is_decisive boolean true if the run's mark depends on the answer. Otherwise the wait only
+---   explains a failure, and may cost only about as much as the run
+---@field deadlines number[]? further times for a look, in seconds since the load ended
+
+---@alias sim.Ending
+---| "answered" # a look has said that it is the last
+---| "at rest" # nothing is pending
+---| "steady" # the outcome has stopped changing
+---| "bound" # the work ran out before that
+
+---@class sim.Settled
+---@field last sim.Look
+---@field ending sim.Ending
+---@field changed_us integer when a look last showed a change, since the load began
+---@field counts table the world's message counts at that time
+---@field busy sim.Busy
+
+--- How long an outcome must hold before we believe it.
+---@class sim.Patience
+---@field seconds number the minimum, for the queues and due times that we cannot see
+---@field firings integer how often the nodes' longest timer must fire
+---@field paid_seconds number MAX_WORK pays for at most this much of that time
+---@field spare fun(work: integer, hold: number): number the work for any further wait, given the
+---   run's own work and the seconds for which the outcome must hold
+
+local settling = {}
+
+local MAX_WORK = 2000000 -- in the units of world:node_work
+local SECOND_WORK = 10 -- the cost of a second in which only the simulator's own checks run
+local REAL_SECOND_WORK = MAX_WORK // 15 -- the cost of a second in real time
+local GROWTH = 0.5 -- each step is this share of the wait so far
+
+-- A call is repeated after its time-out and a pause, which makes two firings.
+---@type sim.Patience
+local FOR_PASS = { seconds = 60, firings = 2, paid_seconds = 600,
+  spare = function(_, hold) return 5000 + SECOND_WORK * hold end }
+
+---@type sim.Patience
+local FOR_FAILURE = { seconds = 300, firings = timers.FIRINGS, paid_seconds = timers.MAX,
+  spare = function(work) return math.max(50000, 2 * work) end }
+
+-- Whether no node has a timer or a time-out. Only a script shows that.
+---@param run sim.Driver
+---@return boolean
+local function has_no_timers(run)
+  return not lists.find(run.opts.nodes, function(id)
+    return not run.layout:engine_of(id).is_script
+      or lists.find((select(3, run.world:timers(id))), function(wait) return wait.left_us end)
+  end)
+end
+
+-- Returns the longest timer or time-out that the nodes have shown, in seconds.
+---@param run sim.Driver
+---@return number
+local function longest_timer(run)
+  local all = timers.of(run)
+  for _, id in ipairs(run.opts.nodes) do
+    for _, wait in ipairs((select(3, run.world:timers(id)))) do
+      lists.append(all, { wait.left_us and wait.left_us / 1e6 })
+    end
+  end
+  return timers.longest(all, timers.MAX)
+end
+
+-- Returns the seconds for which an outcome must hold. A node that backs off may sleep for as long
+-- as an outage has lasted, and --recovery is a delay that the user allows.
+---@param run sim.Driver
+---@param patience sim.Patience
+---@param timer number
+---@return number
+local function seconds_to_hold(run, patience, timer)
+  return math.min(timers.MAX, math.max(patience.seconds, patience.firings * timer,
+    2 * timing.outage(run), run.opts.recovery or 0))
+end
+
+-- Returns the length of the next step. The shortest one lets every message arrive, although some
+-- latencies have a long tail.
+---@param run sim.Driver
+---@param last sim.Look
+---@param waited_us integer
+---@return number microseconds
+local function step_us(run, last, waited_us)
+  local shortest = (last.is_read and timing.QUIET or 1) + 20 * run.layout.max_latency / 1000
+  return math.ceil(math.max(shortest, GROWTH * waited_us / 1e6)) * 1e6
+end
+
+-- Returns the first of some times that is still to come.
+---@param now_us integer
+---@param times_us number[]
+---@return number
+local function next_of(now_us, times_us)
+  return math.min(table.unpack(lists.filter(times_us, function(time_us)
+    return time_us > now_us
+  end)))
+end
+
+-- Returns a function that describes what the nodes have done since this call.
+---@param run sim.Driver
+---@return fun(): sim.Busy
+local function watch_activity(run)
+  local world, turns = run.world, {}
+  local sent = world:counts().servers.sent
+  for _, id in ipairs(run.opts.nodes) do
+    turns[id] = world:activity(id).turns
+  end
+  return function()
+    local busy = { node = run.opts.nodes[1], turns = 0,
+      messages = world:counts().servers.sent - sent }
+    for _, id in ipairs(run.opts.nodes) do
+      local since = world:activity(id).turns - turns[id]
+      if since > busy.turns then
+        busy.node, busy.turns = id, since
+      end
+    end
+    return busy
+  end
+end
+
+--- Returns the time since the load ended.
+---@param run sim.Driver
+---@return integer seconds
+function settling.seconds(run)
+  return math.max(0, math.floor(run:time_us() / 1e6 - run.opts.time_limit + 0.5))
+end
+
+--- Returns how much a checker's result says is wrong.
+---@param result table
+---@return integer
+function settling.extent(result)
+  return math.tointeger(result["lost-count"])
+    or type(result.errors) == "table" and #result.errors or 0
+end
+
+--- Waits until the outcome of a run is known. Raises a failure if the run ends meanwhile.
+---@param run sim.Driver
+---@param question sim.Question
+---@return sim.Settled
+function settling.wait(run, question)
+  local world, activity = run.world, watch_activity(run)
+  local began_us, began_work, timer = run:time_us(), world:node_work(), 0
+  local last, changed_us, counts = question.first, began_us, world:counts()
+  local is_at_rest, looks_work = false, 0
+  local deadlines_us = lists.map(question.deadlines or {}, function(seconds)
+    return math.floor((run.opts.time_limit + seconds) * 1e6)
+  end)
+  local second_work = run.opts.engine.is_virtual and SECOND_WORK or REAL_SECOND_WORK
+  local may_back_off = timing.had_long_outage(run) -- for any time, and without a timer
+  local ending ---@type sim.Ending?
+  while not ending do
+    timer = math.max(timer, longest_timer(run))
+    local now_us, patience = run:time_us(), last.is_good and FOR_PASS or FOR_FAILURE
+    local hold = seconds_to_hold(run, patience, timer)
+    local paid_us = changed_us + math.ceil(math.min(hold, patience.paid_seconds) * 1e6)
+    local end_us = changed_us + timers.MAX * 1000000
+    local is_paid = now_us < paid_us or may_back_off and not last.is_good
+    local budget = question.is_decisive and is_paid and MAX_WORK
+      or math.ceil(patience.spare(began_work, hold))
+    local left = budget - (world:node_work() - began_work) - looks_work
+      - second_work * ((now_us - began_us) // 1000000)
+    if last.is_last then
+      ending = "answered"
+    elseif is_at_rest and (not last.is_read or now_us >= paid_us) then
+      ending = "at rest"
+    elseif left <= 0 or now_us >= end_us then
+      ending = now_us - changed_us >= hold * 1e6 and "steady" or "bound"
+    else
+      local work = world:node_work()
+      local step_end_us = is_at_rest and paid_us or now_us + step_us(run, last, now_us - began_us)
+      local spent_us = now_us + math.ceil(left / second_work) * 1e6
+      local until_us = next_of(now_us,
+        { step_end_us, paid_us, end_us, spent_us, table.unpack(deadlines_us) })
+      run:wait((until_us - now_us) / 1e6, work + left)
+      is_at_rest = until_us - now_us >= step_us(run, last, 0) and world:node_work() == work
+        and has_no_timers(run)
+      looks_work = looks_work + (last.is_read and #run.history or 0) -- the checker's cost
+      local look = question.look()
+      if look.is_good ~= last.is_good or look.extent ~= last.extent then
+        changed_us, counts = run:time_us(), world:counts()
+      end
+      last = look
+    end
+  end
+  return { last = last, ending = ending, changed_us = changed_us, counts = counts,
+    busy = activity() }
+end
+
+--- Returns the fact that a run still fails after a wait.
+---@param run sim.Driver
+---@param settled sim.Settled
+---@return sim.Wait
+function settling.in_vain(run, settled)
+  return { seconds = settling.seconds(run), is_real_time = not run.opts.engine.is_virtual or nil,
+    busy = settled.ending == "bound" and settled.busy or nil }
+end
+
+return settling

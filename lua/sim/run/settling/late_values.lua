@@ -1,0 +1,192 @@
+--- Tells late values from lost ones, in a run whose final reads have a deadline: Maelstrom's 10 s,
+--- or --quiet-time. The run goes on, and repeats its last reads outside the history until they lack
+--- nothing. The verdict on the history stands, and sim.run.follow_up adds the result to it.
+---
+--- The probes of --recovery write, and a write may repair what a node lacks. So a run with
+--- --recovery waits before its probes. Any other run waits after its verdict.
+
+local convergence = require "sim.checkers.convergence"
+local converge = require "sim.run.recovery.converge"
+local crashes = require "sim.program.crashes"
+local detect_defects = require "sim.verdict.detect.defects"
+local detect_history = require "sim.verdict.detect.history"
+local extension = require "sim.base.extension"
+local failure = require "sim.base.failure"
+local final_operations = require "sim.run.recovery.final_operations"
+local finding = require "sim.verdict.finding"
+local interrupts = require "sim.base.interrupts"
+local lacks = require "sim.run.settling.lacks"
+local lists = require "sim.base.lists"
+local own_workload = require "sim.run.settling.own_workload"
+local records = require "sim.record"
+local results = require "sim.run.results"
+local settling = require "sim.run.settling"
+local stale = require "sim.services.stale"
+local timing = require "sim.record.timing"
+
+--- The facts of a run that later reads replace.
+---@class sim.Reads
+---@field history sim.Operation[]
+---@field contents sim.Contents[]?
+---@field content_reads sim.ContentRead[]?
+---@field duration_us integer?
+
+--- The result of the wait for late values.
+---@class sim.Lateness
+---@field wait sim.Wait
+---@field reads sim.Reads? the reads that lacked nothing, if the values have come
+---@field checked sim.CheckedWorkload? the checker's result for those reads
+---@field missed_seconds integer? the last look before them, in seconds since the load ended
+---@field extended sim.Run? the record of the run with those reads
+
+local late_values = {}
+
+local PASSED = { ["valid?"] = true, ["by-f"] = {} } -- stands for the checkers that need no look
+
+-- Returns the findings of the checkers that may only mean that values are missing.
+---@param run sim.Driver
+---@param checked sim.CheckedWorkload
+---@return sim.Finding[]
+local function lacks_in(run, checked)
+  local record = records.freeze(run)
+  local all = { workload = checked.result, details = checked.details, stats = PASSED,
+    availability = PASSED,
+    converged = run.contents and convergence.check(run.contents, run.rules.contents.noun) }
+  local findings = {}
+  ---@type sim.Report
+  local function report(code, seen)
+    table.insert(findings, finding.new(code, seen))
+  end
+  detect_history(record, report, all)
+  detect_defects(record, report, all)
+  return lists.filter(findings, lacks.may_be)
+end
+
+-- Repeats the final operations, and returns the history with them. A user's final operations may
+-- change something, as when they empty a queue, so the earlier ones stay in that history. Those of
+-- `before_final` are never repeated, since they show what the final operations then overwrite.
+---@param run sim.Driver
+---@param history sim.Operation[]
+---@return sim.Operation[]
+local function read_again(run, history)
+  local own_history, own_round = run.history, run.round
+  local _ <close> = setmetatable({}, { __close = function()
+    run.history, run.round = own_history, own_round
+  end })
+  local keeps_all, last = extension.is_file(run.workload), history[#history]
+  run.history = table.move(history, 1, keeps_all and #history or run.before_final_count, 1, {})
+  run.round = keeps_all and (last and last.round or 1) + 1 or nil
+  final_operations.perform(run, run.workers)
+  return run.history
+end
+
+-- Repeats the reads of --converge.
+---@param run sim.Driver
+---@param reads sim.Reads
+local function compare_again(run, reads)
+  local own_reads = run.content_reads
+  local _ <close> = setmetatable({}, { __close = function() run.content_reads = own_reads end })
+  reads.contents = converge.read(run, run.timeout)
+  reads.content_reads = run.content_reads
+end
+
+-- Waits until the reads lack nothing, and returns the result.
+---@param run sim.Driver
+---@param checked sim.CheckedWorkload
+---@param lacking sim.Finding[]
+---@return sim.Lateness
+local function wait(run, checked, lacking)
+  local reads = { history = run.history } ---@type sim.Reads
+  local lacks_in_history = run.before_final_count
+    and lists.find(lacking, function(found) return found.code ~= "diverged" end)
+  local seconds, missed_seconds = settling.seconds(run), nil
+  ---@return sim.Look
+  local function look()
+    missed_seconds, seconds = seconds, settling.seconds(run)
+    local view = setmetatable({}, { __index = function(_, key) return reads[key] or run[key] end })
+    if lacks_in_history then
+      reads.history = read_again(run, reads.history)
+      checked = results.check_workload(view)
+    end
+    if run.contents then
+      compare_again(run, reads)
+    end
+    local is_judged = not lacks_in_history or checked.result["valid?"] ~= false
+    local is_good = is_judged and not lacks_in(view, checked)[1]
+    return { is_good = is_good, is_last = is_good, is_read = true,
+      extent = settling.extent(checked.result) }
+  end
+  local settled = settling.wait(run, {
+    first = { is_good = false, is_read = true, extent = settling.extent(checked.result) },
+    look = look, is_decisive = run.opts.recovery ~= nil or timing.had_long_outage(run),
+    deadlines = { timing.back_off(run), run.opts.recovery } })
+  if not settled.last.is_good then
+    return { wait = settling.in_vain(run, settled) }
+  end
+  reads.duration_us = run:time_us()
+  return { wait = { seconds = seconds }, reads = reads, checked = checked,
+    missed_seconds = missed_seconds }
+end
+
+-- Returns the findings for which a run should wait, or nil if it should not.
+---@param run sim.Run
+---@param findings sim.Finding[]
+---@return sim.Finding[]?
+local function worth_a_wait(run, findings)
+  local first = lists.find(findings, lacks.may_be)
+  local has_waited = first and first.code ~= "diverged" and own_workload.reads_again(run)
+  return not has_waited and lacks.values(run, first) and lists.filter(findings, lacks.may_be) or nil
+end
+
+--- Waits for the values that a run with --recovery lacks, before its probes. See sim.CheckSteps.
+---@param run sim.Driver
+---@return boolean
+function late_values.attempt(run)
+  if not (run.opts.engine.is_virtual and (run.rules.final or run.contents)) then
+    return true
+  end
+  run.checked = run.checked or results.check_workload(run)
+  local view = setmetatable({ results = { workload = run.checked.result } }, { __index = run })
+  view.stale_reads = stale.blame(run.cluster.stale_answers or {}, view)
+  local lacking = worth_a_wait(view, lacks_in(run, run.checked))
+  run.lateness = lacking and wait(run, run.checked, lacking)
+  return true
+end
+
+-- Describes the first uncaught error in the nodes' logs.
+---@param run sim.Driver
+---@return string?
+local function script_error(run)
+  for _, id in ipairs(run.opts.nodes) do
+    local count, first = crashes.find(run.world:unexcused_log(id))
+    if count > 0 then
+      return ("script error on %s: %s"):format(id, first)
+    end
+  end
+  return nil
+end
+
+--- Waits for the values that a judged run lacks, and sets `run.lateness`. The run's record stays
+--- valid if the wait fails. Servers get no such wait, because it would take minutes.
+---@param run sim.Driver
+---@param record sim.Run
+function late_values.after_verdict(run, record)
+  local has_ended = record.interrupted or record.problems[1] or run.has_finished
+    or finding.first(record.findings, "script error")
+  local lacking = not (has_ended or run.opts.engine.server)
+    and worth_a_wait(record, record.findings)
+  if not lacking then
+    return
+  end
+  local checked = { result = record.results.workload, details = record.details.workload }
+  local lateness, message = failure.catch(wait, run, checked, lacking)
+  local crash = message or script_error(run)
+  if message and (interrupts.is_pending() or select(2, run.world:ending())) then
+    lateness = { wait = { gap = "interrupted" } }
+  elseif crash then
+    lateness = { wait = { seconds = settling.seconds(run), crash = crash } }
+  end
+  run.lateness = lateness
+end
+
+return late_values

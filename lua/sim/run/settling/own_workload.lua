@@ -1,0 +1,163 @@
+--- Gives the nodes under a user's workload the time that they need, before its checker has the last
+--- word. They may call a declared service late, or show a value late.
+---
+--- While the checker fails, the final operations are repeated. The repeats stay in the history only
+--- if the run passes with them. With --quiet-time the user has set a deadline, so a run that fails
+--- at that time gets no more. A run in real time waits only while it fails.
+
+local declared = require "sim.services.declared"
+local extension = require "sim.base.extension"
+local final_operations = require "sim.run.recovery.final_operations"
+local histories = require "sim.record.history"
+local lists = require "sim.base.lists"
+local pending = require "sim.diagnosis.pending"
+local results = require "sim.run.results"
+local settling = require "sim.run.settling"
+local timing = require "sim.record.timing"
+local warnings = require "sim.base.warnings"
+
+local own_workload = {}
+
+---@param run sim.Driver
+---@param why string
+local function warn_of_late_calls(run, why)
+  warnings.add(run.warnings, "checks off", "late calls to services", nil,
+    why .. ". Use --quiet-time to wait longer")
+end
+
+-- Returns how many calls the declared services have received, and when the last one came.
+---@param run sim.Driver
+---@return integer count
+---@return integer time_us
+local function calls_of(run)
+  local count, time_us = 0, 0
+  for _, service in pairs(run.cluster.services or {}) do
+    local last = service.received[#service.received]
+    count, time_us = count + #service.received, math.max(time_us, last and last.time_us or 0)
+  end
+  return count, time_us
+end
+
+---@param run sim.Driver
+---@return sim.CheckedWorkload
+local function check(run)
+  return results.check_workload(
+    setmetatable({ services = declared.snapshot(run.cluster) }, { __index = run }))
+end
+
+--- Whether this module may repeat the final operations of a run. Servers get --recovery for that,
+--- since a longer wait would cost minutes. In real time, the workload must say what is late.
+---@param run sim.Run
+---@return boolean
+function own_workload.reads_again(run)
+  local opts = run.opts
+  return extension.is_file(run.workload) and run.rules.final ~= nil
+    and (opts.engine.is_virtual or opts.engine.is_simulated and run.rules.is_behind ~= nil)
+    and not (opts.quiet_time or opts.engine.server)
+end
+
+-- Whether the workload says that its final reads lack something. Returns nil if it cannot say.
+---@param run sim.Driver
+---@return boolean?
+local function is_behind(run)
+  if not own_workload.reads_again(run) then
+    return false
+  end
+  return run.rules.is_behind and (run.rules.is_behind(histories.for_checker(run.history)) or false)
+end
+
+-- Looks at a run's outcome.
+--
+-- Without `is_behind`, we cannot tell a late read from one that is only right by chance. So the
+-- reads go on after they have passed, and the run fails if they fail again.
+---@param run sim.Driver
+---@param checked sim.CheckedWorkload
+---@param behind boolean? the answer of `is_behind`
+---@param has_read_again boolean
+---@return sim.Look
+local function look_at(run, checked, behind, has_read_again)
+  local valid = checked.result["valid?"]
+  local is_good = not behind and (valid == true or valid ~= false and not has_read_again)
+  local is_read = behind or behind == nil and (has_read_again or not is_good)
+  local may_call = run.cluster.services and (run.opts.engine.is_virtual or not is_good)
+  return { is_good = is_good, is_read = is_read, is_last = not (is_read or may_call),
+    extent = not is_good and settling.extent(checked.result) or nil }
+end
+
+-- Returns the function that looks at a run again, given its first look.
+---@param run sim.Driver
+---@param last sim.Look
+---@return fun(): sim.Look
+local function looker(run, last)
+  local calls, has_read_again = calls_of(run), false
+  return function()
+    local confirms = last.is_read and last.is_good
+    if last.is_read then
+      run.round, has_read_again = (run.round or 1) + 1, true
+      final_operations.perform(run, run.workers)
+    elseif calls_of(run) == calls then
+      return last
+    end
+    calls = calls_of(run)
+    last = look_at(run, check(run), is_behind(run), has_read_again)
+    last.is_last = last.is_last or confirms and not last.is_good
+    return last
+  end
+end
+
+-- Waits for a run whose outcome may still change, and records what came of it.
+---@param run sim.Driver
+---@param first sim.Look
+---@param behind boolean?
+local function wait(run, first, behind)
+  local history, round, duration_us = run.history, run.round, run.duration_us
+  local may_be_late = run.cluster.services ~= nil or behind == true or timing.had_long_outage(run)
+  run.history = lists.append({}, history)
+  run.duration_us = nil -- a failure during the wait ends the run at its own time
+  local settled = settling.wait(run,
+    { first = first, look = looker(run, first), is_decisive = may_be_late })
+  run.uncounted = { from = settled.counts, to = run.world:counts() }
+  if not settled.last.is_good then
+    run.history, run.round = history, round
+    if settled.ending == "bound" or may_be_late and settled.ending == "steady" then
+      run.settled = settling.in_vain(run, settled)
+      run.settled.is_undecided = may_be_late and settled.ending == "bound" or nil
+      run.pending = pending.read(run)
+    end
+  elseif settled.ending == "bound" and run.cluster.services then
+    warn_of_late_calls(run, "the nodes are too busy to simulate until all their timers have fired")
+  end
+  local last_op = run.history[#run.history]
+  if #run.history > #history and not warnings.find(run.warnings, "late values") then
+    warnings.add(run.warnings, "late values", "the final reads", nil,
+      ("they passed only %.0f s after the load. To set a deadline, use --quiet-time"):format(
+        settled.changed_us / 1e6 - run.opts.time_limit))
+  end
+  -- The duration leaves out the time in which nothing happened.
+  run.duration_us = math.max(duration_us, select(2, calls_of(run)),
+    last_op and last_op.complete_us or 0)
+end
+
+--- Waits until the checker's outcome is known, if the workload is the user's. Raises a failure if
+--- the run ends meanwhile.
+---@param run sim.Driver a run whose history is complete otherwise
+function own_workload.settle(run)
+  local has_services = run.cluster.services ~= nil
+  if run.is_control or run.problems[1] or run.has_finished
+    or not (has_services or own_workload.reads_again(run)) then
+    return
+  end
+  local checked, behind = check(run), is_behind(run)
+  local first = look_at(run, checked, behind, false)
+  local has_missed_deadline = run.opts.quiet_time and not first.is_good
+  if not (first.is_last or has_missed_deadline) then
+    wait(run, first, behind)
+  elseif not has_services then
+    run.checked = checked
+  end
+  if has_services and not (run.opts.engine.is_virtual or run.opts.quiet_time or run.settled) then
+    warn_of_late_calls(run, "a run in real time does not wait for them once it passes")
+  end
+end
+
+return own_workload

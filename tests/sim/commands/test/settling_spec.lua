@@ -1,0 +1,254 @@
+-- #slow
+-- A run goes on until its outcome is known. The mailer and its workload are those of the manual.
+
+local json = require "hearsay.json"
+local page = dofile("tests/project/docs/page.lua")
+local shell = dofile("tests/helpers/shell.lua")
+
+local KEY = "verdict-record"
+
+local sh = shell.open(teardown)
+page.write_borrowed_files("lua/docs/", "<!-- files: outside.md -->", sh.folder)
+
+local function sim(words)
+  return sh:run(sh.root .. "/sim " .. words, { cwd = sh.folder })
+end
+
+local function results(words)
+  local ran = sim(words .. " --json")
+  return assert(json.decode(ran.out), ran.err)
+end
+
+local function test(words)
+  return results("test --no-report --time-limit 3 " .. words)
+end
+
+-- Writes a node that stores each signup in `rows`, and returns the words that run it.
+local function node_with(code)
+  return sh:write("node.lua", [[
+local node, rows = require "hearsay", {}
+local function send(row)
+  return node.rpc("mailer", { type = "send_mail", to = row.user, key = row.user }, 1)
+end
+node.on("signup", function(msg)
+  table.insert(rows, { user = msg.body.user, at = node.now() })
+  return { type = "signup_ok" }
+end)
+]] .. code) .. " -w signups.lua"
+end
+
+describe("a run with a service", function()
+  local OUTBOX = [[node.on_init(function() node.spawn(function()
+    while true do
+      node.sleep(7)
+      while rows[1] do
+        local row = table.remove(rows, 1)
+        while row.user ~= %q and not send(row) do end
+      end
+    end
+  end) end)]]
+
+  -- It sends each mail at once, and a sweep sends it again without its key.
+  local DUPLICATES = [[node.every(1, function()
+    for _, row in ipairs(rows) do
+      row.is_sent = row.is_sent or send(row)
+      if not row.is_swept and node.now() - row.at > 120 then
+        row.is_swept = true
+        node.send("mailer", { type = "send_mail", to = row.user })
+      end
+    end
+  end)]]
+
+  -- It loses one mail, and wakes up often.
+  local BUSY = [[node.every(%g, function()
+    local row = table.remove(rows, 1)
+    if row and row.user ~= %q then send(row) end
+  end)]]
+
+  it("waits for an outbox, and still finds a mail that the outbox forgets", function()
+    assert.equal("VALID", test(node_with(OUTBOX:format("nobody")))[KEY].mark)
+    assert.same({ "user9 got 0 mails" }, test(node_with(OUTBOX:format("user9"))).workload.errors)
+  end)
+
+  it("ends at the deadline of --quiet-time if it fails then", function()
+    assert.equal("history", test(node_with(OUTBOX:format("nobody")) .. " --quiet-time 1")[KEY].kind)
+    assert.equal("VALID", test(node_with(OUTBOX:format("nobody")) .. " --quiet-time 9")[KEY].mark)
+  end)
+
+  it("finds a second call that comes minutes later, also after a deadline", function()
+    for _, deadline in ipairs({ "", " --quiet-time 5" }) do
+      assert.equal("user1 got 2 mails", test(node_with(DUPLICATES) .. deadline).workload.errors[1])
+    end
+  end)
+
+  it("waits for a due time that only the node's own table has", function()
+    local program = node_with([[node.every(1, function()
+      for _, row in ipairs(rows) do
+        if not row.is_sent and row.at <= node.now() then
+          row.at = node.now() + 90
+          node.spawn(function() row.is_sent = send(row) end)
+        end
+      end
+    end)]])
+    assert.equal("VALID", test(program .. " --faults cut:mailer@0-5")[KEY].mark)
+    local found = results("explore --seeds 4 " .. program)
+    assert.same({ 4, {} }, { found["valid-count"], found.doubts })
+  end)
+
+  it("leaves an idle wait out of its figures and its duration", function()
+    local found = test(node_with(BUSY:format(0.5, "nobody") .. [[
+      node.on("beat", function() end)
+      node.after(40, function()
+        node.every(1, function() node.send(node.peers[1], { type = "beat" }) end)
+      end)]]))
+    assert.same({ true, 2 }, { found["valid?"], found.net.servers["msgs-per-op"] })
+    assert.is_true(json.decode(sh:read("store/latest/run.json")).duration_us < 40e6)
+  end)
+
+  it("names a lost mail although the nodes have a quick timer", function()
+    local verdict = test(node_with(BUSY:format(0.001, "user9")) .. " --node-count 1")[KEY]
+    assert.same({ "INVALID", "user9 got 0 mails" }, { verdict.mark, verdict.headline })
+  end)
+
+  it("is unknown if the nodes are too busy to wait for, in each command", function()
+    local program = node_with(BUSY:format(0.0001, "user2")) .. " --node-count 1"
+    local ran = sim("test --no-report --time-limit 3 " .. program)
+    assert.equal(2, ran.status)
+    for _, out in ipairs({ ran.out, sim("check").out }) do
+      assert.matches("user2 got 0 mails so far.*n0 had woken up .*node.lua:9: a timer every 0.0001",
+        (out:gsub("%s+", " ")))
+    end
+    local search = results("explore --seeds 1 --time-limit 3 " .. program)[KEY]
+    assert.equal("UNKNOWN", search.mark)
+    assert.matches("user2 got 0 mails", search.headline)
+  end)
+
+  it("says so if it passes before a slow timer of busy nodes has fired", function()
+    local found = test(node_with(BUSY:format(0.01, "nobody") .. " node.after(3000, node.now)")
+      .. " --node-count 1")
+    assert.is_true(found["valid?"])
+    assert.matches("too busy to simulate until all their timers", found.warnings[1].text)
+  end)
+
+  it("waits equally long under each command", function()
+    local program = node_with(BUSY:format(0.05, "user2") .. [[
+      node.on("beat", function() end)
+      node.every(0.3, function() node.send(node.peers[1], { type = "beat" }) end)]])
+    local search = results("explore --seeds 1 --no-shrink " .. program)
+    local again = sim(search.failures[1].command:match(" (test .*)") .. " --json --no-report")
+    local WAITED = "still failed [%d,]+ s after the load"
+    assert.equal(assert(json.encode(search.failures[1]):match(WAITED)), again.out:match(WAITED))
+  end)
+
+  it("waits for a program in another language", function()
+    if not os.execute("command -v python3 >/dev/null && [ $(uname) = Linux ]") then
+      return pending("skipped: needs python3 on Linux, for virtual time")
+    end
+    sh:write("outbox.py", [[
+import json, sys, threading
+def send(src, dest, body):
+    print(json.dumps({"src": src, "dest": dest, "body": body}), flush=True)
+for line in sys.stdin:
+    msg = json.loads(line)
+    body = msg["body"]
+    send(msg["dest"], msg["src"], {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]})
+    for delay in sys.argv[1:] if body["type"] == "signup" else []:
+        mail = {"type": "send_mail", "to": body["user"]}
+        threading.Timer(int(delay), send, [msg["dest"], "mailer", mail]).start()
+]])
+    local function outbox(options)
+      return json.decode(sim("test outbox.py -w signups.lua --json --no-report --time-limit 1 "
+        .. "--node-count 1 " .. options).out)
+    end
+    assert.is_true(outbox("--virtual-time -- 90")["valid?"])
+    assert.equal("user1 got 2 mails", outbox("--virtual-time -- 1 120").workload.errors[1])
+    assert.is_true(outbox("--real-time -- 3")["valid?"])
+    assert.matches("got 0 mails.* real time cannot wait", outbox("--real-time -- 90")[KEY].headline)
+  end)
+end)
+
+-- A set whose nodes send their own values to one peer after another.
+local ROUND_ROBIN = [[local node, seen = require "hearsay", require "hearsay.seen"
+  local own, values = seen.new(), seen.new()
+  node.on_init(function() node.spawn(function()
+    while true do
+      for _, peer in ipairs(node.peers) do
+        node.sleep(3)
+        node.send(peer, { type = "copy", values = own })
+      end
+    end
+  end) end)
+  node.on("copy", function(msg) values:merge(msg.body.values) end)
+  node.on("add", function(msg)
+    own:add(msg.body.element)
+    values:add(msg.body.element)
+    return { type = "add_ok" }
+  end)
+  node.on("read", function() return { type = "read_ok", value = values } end)]]
+
+-- A set of one node without timers. The gap decides whether a read shows its values.
+local SHY = [[local node, values, reads = require "hearsay", require("hearsay.seen").new(), 0
+  local none, began = require("hearsay.json").array(), node.now()
+  node.on("add", function(msg) values:add(msg.body.element) return { type = "add_ok" } end)
+  node.on("read", function()
+    reads = reads + (node.now() - began > 5 and 1 or 0)
+    return { type = "read_ok", value = %s and values or none }
+  end)]]
+
+describe("a run of one of Maelstrom's workloads", function()
+  it("calls values late that reach one peer after another, and names a wait that passes", function()
+    local words = sh:write("round_robin.lua", ROUND_ROBIN) .. " -w g-set --node-count 25 --rate 20"
+    local verdict = test(words)[KEY]
+    assert.same({ "INVALID", "late" }, { verdict.mark, verdict.kind })
+    local from, to = verdict.headline:match("arrived only (%d+) to (%d+) s after the load")
+    assert.is_true(tonumber(from) < 72 and tonumber(to) >= 69)
+    local option = json.encode(verdict):match("%-%-quiet%-time %d+")
+    assert.equal("VALID", test(words .. " " .. option)[KEY].mark)
+  end)
+
+  it("calls no value late that only a probe's write would bring", function()
+    local script = SHY:format("has_late_add"):gsub("values:add", "has_late_add = reads > 0 %0")
+    assert.equal("history",
+      test(sh:write("shy.lua", "local has_late_add " .. script)
+        .. " -w g-set --node-count 1 --recovery 60")[KEY].kind)
+  end)
+end)
+
+describe("a run of a user's workload with final reads", function()
+  local function workload(change)
+    return " -w " .. sh:write("own_set.lua", ([[local workload = {}
+      for key, value in pairs(require "sim.workloads.g_set") do workload[key] = value end
+      %s
+      return workload]]):format(change))
+  end
+  local UNDECLARED = "workload.is_behind = nil"
+
+  it("passes if the values come late, unless the user has set a deadline", function()
+    for _, change in ipairs({ "", UNDECLARED }) do
+      local words = sh:write("turns.lua", ROUND_ROBIN) .. " --node-count 9" .. workload(change)
+      local found = test(words)
+      assert.same({ "VALID", "late values" }, { found[KEY].mark, found.warnings[1].kind })
+      assert.matches("has the same results", sim("check").out)
+      assert.equal("INVALID", test(words .. " --quiet-time 10")[KEY].mark)
+    end
+  end)
+
+  local function shy(condition)
+    return sh:write("shy.lua", SHY:format(condition)) .. " --node-count 1 --concurrency 1"
+  end
+
+  it("waits for a cache that expires without a timer", function()
+    assert.equal("VALID", test(shy("node.now() - began > 100") .. workload(""))[KEY].mark)
+  end)
+
+  it("fails with its first final reads if the values never come", function()
+    local found = test(shy("false") .. workload(""))
+    assert.equal("history", found[KEY].kind)
+    assert.equal(test(shy("false") .. " -w g-set").stats.count, found.stats.count)
+  end)
+
+  it("fails if only some of the repeated reads pass", function()
+    local found = test(shy("(reads == 0 or reads == 2)") .. workload(UNDECLARED))
+    assert.equal("INVALID", found[KEY].mark)
+  end)
+end)
