@@ -36,7 +36,7 @@ describe("./sim test", function()
       "--bin ./node -- challenges/unique_ids_2.lua counter",
       "challenges/unique_ids_2.lua -- counter",
     }) do
-      assert.equal(0, sim(form .. " --time-limit 1").status)
+      assert.equal(0, sim("--time-limit 1 " .. form).status)
       assert.matches('"result":"n%d%-', sh:read("store/latest/history.jsonl"))
     end
   end)
