@@ -255,7 +255,7 @@ describe("a service", function()
     it("has no loss if a reaper brings its values after 120 s", function()
       local totals, status = explore("mode=reaper --seeds 1")
       assert.same({ 0, "late recovery" }, { status, totals.doubts[1].kind })
-      assert.matches("%d+ to 1%d%d s after the load, which had an outage", totals.doubts[1].text)
+      assert.matches("about 1%d%d s after the load, which had an outage", totals.doubts[1].text)
     end)
 
     it("gets a long outage of one role", function()
