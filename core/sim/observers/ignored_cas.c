@@ -10,6 +10,17 @@ static void *open_state(struct ignored_cas *c)
   return &c->tasks;
 }
 
+/* A task that has read from a store, and has no open or failed cas, maps to this address. */
+static void *read_state(struct ignored_cas *c)
+{
+  return &c->count;
+}
+
+static void *state_of(const struct ignored_cas *c, const void *task)
+{
+  return c->tasks.count > 0 ? map_get(&c->tasks, (uintptr_t)task) : NULL;
+}
+
 void ignored_cas_free(struct ignored_cas *c)
 {
   map_free(&c->tasks);
@@ -42,15 +53,19 @@ static int is_acknowledgement(struct slice line, const char *request_type)
 void ignored_cas_note_sent(struct ignored_cas *c, const void *task, struct slice dest,
                            struct slice line)
 {
+  void *state = state_of(c, task);
   if (is_store(dest)) {
-    if (has_text(line, "\"type\":\"cas\"") && has_text(line, "\"msg_id\":"))
+    if (state == NULL) {
+      if (has_text(line, "\"type\":\"read\""))
+        (void)map_set(&c->tasks, (uintptr_t)task, read_state(c));
+    } else if (has_text(line, "\"type\":\"cas\"") && has_text(line, "\"msg_id\":")) {
       (void)map_set(&c->tasks, (uintptr_t)task, open_state(c));
-    else if (c->tasks.count > 0 && has_text(line, "\"type\":\"write\""))
-      ignored_cas_forget(c, task);
+    } else if (has_text(line, "\"type\":\"write\"")) {
+      (void)map_set(&c->tasks, (uintptr_t)task, read_state(c));
+    }
     return;
   }
-  void *state = c->tasks.count > 0 ? map_get(&c->tasks, (uintptr_t)task) : NULL;
-  if (state == NULL || state == open_state(c))
+  if (state == NULL || state == open_state(c) || state == read_state(c))
     return;
   struct failed_cas *failed = state;
   if (is_acknowledgement(line, failed->type)) {
@@ -61,9 +76,9 @@ void ignored_cas_note_sent(struct ignored_cas *c, const void *task, struct slice
 
 int ignored_cas_has_failed(struct ignored_cas *c, const void *task, struct slice reply)
 {
-  if (c->tasks.count == 0 || map_get(&c->tasks, (uintptr_t)task) != open_state(c))
+  if (state_of(c, task) != open_state(c))
     return 0;
-  ignored_cas_forget(c, task);
+  (void)map_set(&c->tasks, (uintptr_t)task, read_state(c));
   return has_text(reply, "\"type\":\"error\"");
 }
 

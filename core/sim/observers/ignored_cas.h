@@ -1,8 +1,12 @@
 /* ignored_cas.h - finds the handlers of scripts that acknowledge a request although its last
  * compare-and-set at a key-value service has failed.
  *
- * It tracks three steps of each handler: the cas that it sends, the service's answer, and the
- * handler's own reply. A `task` identifies a running handler, and is never dereferenced. */
+ * Only a cas that follows a read counts: its failure drops a change that was computed from that
+ * read. A cas without a read, as in an election, is meant to fail.
+ *
+ * It tracks four steps of each handler: its read, the cas that it sends, the service's answer, and
+ * the handler's own reply. A `task` identifies a running handler,
+ * and is never dereferenced. */
 #ifndef HEARSAY_SIM_OBSERVERS_IGNORED_CAS_H
 #define HEARSAY_SIM_OBSERVERS_IGNORED_CAS_H
 
@@ -26,7 +30,7 @@ struct ignored_cas {
   size_t count;
 
   /* private */
-  struct map tasks; /* for each task whose last cas is open or has failed, that state */
+  struct map tasks; /* for each task that has read from a store, its state */
 };
 
 void ignored_cas_free(struct ignored_cas *c);

@@ -7,11 +7,17 @@
 
 static char task, other_task; /* only their addresses matter */
 
-static void cas(struct ignored_cas *c, const char *reply)
+static void blind_cas(struct ignored_cas *c, const char *reply)
 {
   ignored_cas_note_sent(c, &task, SLICE("lin-kv"), SLICE("{\"type\":\"cas\",\"msg_id\":1}"));
   if (ignored_cas_has_failed(c, &task, slice_of(reply)))
     ignored_cas_note_failure(c, &task, SLICE("add"), "a.lua:1");
+}
+
+static void cas(struct ignored_cas *c, const char *reply)
+{
+  ignored_cas_note_sent(c, &task, SLICE("lin-kv"), SLICE("{\"type\":\"read\",\"msg_id\":1}"));
+  blind_cas(c, reply);
 }
 
 static void acknowledge(struct ignored_cas *c, const void *sender)
@@ -40,6 +46,15 @@ TEST(a_retry_or_a_new_request_clears_a_failure)
   ignored_cas_forget(&c, &task);
   acknowledge(&c, &task);
   assert_int_equal(c.lines[0].acknowledged, 0);
+  ignored_cas_free(&c);
+}
+
+TEST(a_cas_without_a_read_does_not_count)
+{
+  struct ignored_cas c = {0};
+  blind_cas(&c, FAILED);
+  acknowledge(&c, &task);
+  assert_int_equal(c.count, 0);
   ignored_cas_free(&c);
 }
 

@@ -163,6 +163,22 @@ describe("a cas that fails", function()
     end)
   end
 
+  it("is not named if the handler has read nothing, as in an election", function()
+    local text, run = said("Failed cas", [[local count = 0
+      node.on("generate", function()
+        count = count + 1
+        require("hearsay.kv").lin:cas("first node", "nobody", node.id, true)
+        return { type = "generate_ok", id = count }
+      end)]], "-w unique-ids --node-count 2")
+    assert.same({ "", "history" }, { text, run.decision.cause.code })
+  end)
+
+  it("is not named if the history is right, and the run fails for another reason", function()
+    local text, run = failed_cas('kv.lin:update("sum", function(n) return n + msg.body.delta end, '
+      .. '0) kv.lin:cas("sum", -1, -1) node.always(false, "no debts")')
+    assert.same({ "", "broken fact" }, { text, run.decision.cause.code })
+  end)
+
   it("follows the checker's evidence", function()
     local _, run = failed_cas(CAS)
     local account = accounts.of(run)

@@ -7,6 +7,7 @@ local items_of = require "sim.show.account.items"
 local late_replies = require "sim.diagnosis.late_replies"
 local lists = require "sim.base.lists"
 local mute_nodes = require "sim.diagnosis.mute_nodes"
+local stale = require "sim.services.stale"
 
 local calls = {}
 
@@ -47,11 +48,13 @@ function calls.late_replies(judged)
   end)
 end
 
---- Names the writes that were acknowledged after a failed cas, unless the run passes. They follow
---- the other evidence, since a cas may be meant to fail, as in an election.
+--- Names the writes that were acknowledged after a failed cas, if the history is wrong and no stale
+--- read explains that. They follow the other evidence, since a script may finish a write later.
 ---@type sim.Observation
 function calls.ignored_cas(judged)
-  return lists.map(judged.decision.mark ~= "VALID" and judged.run.ignored_cas or {}, function(of)
+  local is_tied = lists.find(judged.decision.findings, finding.refutes_history)
+    and not stale.blamed(judged.run)
+  return lists.map(is_tied and judged.run.ignored_cas or {}, function(of)
     local failed = item("failed cas", "Failed cas", "remark", ignored_cas.describe(of))
     failed.name = "the failed cas at " .. of.place
     return failed
