@@ -80,7 +80,9 @@ static void forbid_all(lua_State *L, const char *library, const char *but, const
 
 void sandbox_remove_surprises(lua_State *L)
 {
-  lua_getglobal(L, "math"); // math
+  lua_getglobal(L, "math");          // math
+  lua_getfield(L, -1, "randomseed"); // math randomseed
+  lua_setfield(L, LUA_REGISTRYINDEX, "math.randomseed");
   forbid(L, "math", "randomseed");
   lua_getglobal(L, "os"); // math os
   forbid(L, "os", "setlocale");

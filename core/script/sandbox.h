@@ -12,6 +12,7 @@
 void sandbox_close(lua_State *L);
 
 /* Forbids math.randomseed and os.setlocale. This applies to every node, sandboxed or not.
+ * The registry keeps the original under "math.randomseed", for a process that runs specs.
  * Raises. */
 void sandbox_remove_surprises(lua_State *L);
 

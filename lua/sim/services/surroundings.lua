@@ -17,6 +17,20 @@ local surroundings = {}
 
 local current = nil ---@type sim.Surroundings?
 
+-- Returns the results of a protected call of a replaced function. An error is raised again as Lua's
+-- own function would raise it: with that function's name, and at the line of its caller.
+---@param name string
+---@param is_done boolean
+---@param ... any
+---@return any ...
+local function results_of(name, is_done, ...)
+  if is_done then
+    return ...
+  end
+  local message = tostring((...)):gsub("^[^\n]-surroundings%.lua:%d+: ", "")
+  error(message:gsub("^(bad argument #%d+ to )'[^']*'", "%1'" .. name .. "'"), 2)
+end
+
 -- Replaces a function of Lua's library. While a service runs, `in_service` takes the call.
 ---@param library table
 ---@param name string
@@ -25,9 +39,9 @@ local function replace(library, name, in_service)
   local original = library[name]
   library[name] = original and function(...)
     if current then
-      return in_service(current, original, ...)
+      return results_of(name, pcall(in_service, current, original, ...))
     end
-    return original(...)
+    return results_of(name, pcall(original, ...))
   end
 end
 
@@ -79,11 +93,22 @@ replace(math, "random", function(seen, random, ...)
   return seen.random:upto(first)
 end)
 
-replace(math, "randomseed", function(seen, _, seed)
+---@param seen sim.Surroundings
+---@param seed any
+local function seed_service(seen, _, seed)
   if seed then
     seen.random = randoms.stream(0, "randomseed " .. seed)
   end
-end)
+end
+
+replace(math, "randomseed", seed_service)
+
+--- Restores Lua's own math.randomseed outside services. The host forbids it, since --seed decides a
+--- run. Specs are ordinary Lua programs, and busted itself calls it.
+function surroundings.allow_seeding()
+  rawset(math, "randomseed", debug.getregistry()["math.randomseed"] or math.randomseed)
+  replace(math, "randomseed", seed_service)
+end
 
 local LEAVE = setmetatable({}, { __close = function() current = nil end })
 

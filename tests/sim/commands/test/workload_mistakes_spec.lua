@@ -184,3 +184,14 @@ describe("a workload's mistake", function()
     assert.not_matches("mistake", select(2, run("w.name, w.keys, put.weight = 'mine', 3, 2")))
   end)
 end)
+
+it("a wrong argument of math.random names that function, and the workload's line", function()
+  local own = dofile("tests/helpers/shell.lua").open(finally)
+  own:write("empty.lua", [[return { operations = { echo = {} }, check = function() end,
+    generator = function() return function() return "echo", { echo = math.random(1, 0) } end
+    end }]])
+  local ran = own:run(("%s/sim test %s/challenges/echo_1.lua -w empty.lua"):format(own.root,
+    own.root), { cwd = own.folder })
+  assert.matches("^hearsay: empty.lua:2: bad argument #%d to 'random' %(interval is empty%)\n",
+    ran.err)
+end)
