@@ -211,7 +211,8 @@ end
 
 function test.main(opts)
   if busted.is_run_of_spec(opts.run) then
-    return busted.run({ opts.run.program.words[1] }, opts.run.args)
+    local path = opts.run.program.words[1]
+    return busted.run({ path }, lists.append({ path }, opts.run.args))
   end
   local has_script = lists.find(opts.run.engine.parts or { opts.run.engine }, function(engine)
     return engine.is_script

@@ -4,12 +4,14 @@ local bundle = require "hearsay.bundle"
 local coverage = require "sim.program.coverage"
 local escape = require "sim.base.escape"
 local failure = require "sim.base.failure"
+local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local probe = require "sim.program.probe"
 local program = require "cli.program"
 local spec_files = require "sim.program.spec_files"
 local spec_inputs = require "sim.program.spec_inputs"
+local surroundings = require "sim.services.surroundings"
 local system = require "sim.base.system"
 local tree = require "sim.program.tree"
 
@@ -70,50 +72,54 @@ function busted.is_run_of_spec(run)
   return run.engine.is_script and busted.is_spec(run.program.words[1], run.args)
 end
 
--- Returns the specs in a folder. Returns none if the folder also holds a program, because the user
--- then means to test that program. A folder named "spec" always returns its specs.
+-- Returns whether a command line gives the options of a run to a folder that holds a program. The
+-- user then means that program, and gets a note about the specs.
 ---@param folder string
----@return string[]
-local function specs_in(folder)
-  local specs = lists.filter(spec_files.below(folder), function(path)
-    return not handles_messages(path, {})
-  end)
-  local is_meant = specs[1]
-    and (tree.name(folder) == "spec" or not require("sim.program.find.search").programs(folder)[1])
-  return is_meant and specs or {}
+---@return boolean
+local function names_program(folder)
+  if not (system.is_folder(folder) and require("sim.program.find.search").programs(folder)[1]) then
+    return false
+  end
+  io.stderr:write(("hearsay: the specs in %s do not run, since they take no options\n")
+    :format(format.clean(folder)))
+  return true
 end
 
---- Parses a command line that names several specs, or folders of specs. The argument .busted lets
---- busted choose the specs.
+--- Parses a command line that names several specs, or folders of specs. Busted itself chooses the
+--- specs in a folder, and all of them if the argument is .busted.
 ---@param words string[]
 ---@return string[]? paths # the specs; nil if the command line is not of this kind
----@return string[]? args # busted's own options
+---@return string[]? args # the arguments for busted
 function busted.find(words)
   if words[1] == ".busted" and (words[2] or "--") == "--" then
     return {}, { table.unpack(words, 3) }
   end
-  local paths, at = {}, 1
+  local paths, args, at = {}, {}, 1
   while words[at] and not words[at]:find("^%-") do
-    local word = words[at]
-    local found = system.is_folder(word) and specs_in((word:gsub("(.)/+$", "%1")))
+    local word = words[at]:gsub("(.)/+$", "%1")
+    local is_folder = system.is_folder(word)
+    local found = is_folder and spec_files.below(word)
       or (words[2] and system.is_file(word) and busted.is_spec(word, {})) and { word } or {}
     if not found[1] then
       return nil
     end
     lists.append(paths, found)
+    lists.append(args, { word, table.unpack(is_folder and spec_files.options_of(word) or {}) })
     at = at + 1
   end
-  if at == 1 or at == 2 and paths[1] == words[1] or lists.contains(words, "--help") then
+  local has_options = (words[at] or "--") ~= "--"
+  if at == 1 or at == 2 and paths[1] == words[1] or lists.contains(words, "--help")
+    or at == 2 and has_options and names_program(words[1]) then
     return nil
   end
-  failure.need((words[at] or "--") == "--",
+  failure.need(not has_options,
     ("%s: specs take only busted's options, after --"):format(words[at]), failure.BAD_OPTIONS)
-  return paths, { table.unpack(words, at + 1) }
+  return paths, lists.append(args, { table.unpack(words, at + 1) })
 end
 
 local SETTINGS = [[
 -- Busted's settings. Only Hearsay has hearsay.testing, so this file starts busted again there.
-local hearsay = %q
+local hearsay = %s
 
 if not package.preload["hearsay.seen"] then
   local words = { hearsay, "test .busted --" }
@@ -130,8 +136,13 @@ return { default = { ROOT = { io.open("spec") and "spec" or "." } } }
 --- Returns the text of a .busted file that makes plain `busted` work, under any version of Lua.
 ---@return string
 function busted.settings()
-  local is_in_path = program.sim == "hearsay" and tree.has_command("hearsay")
-  return SETTINGS:format(is_in_path and "hearsay" or escape.command(assert(program.words("sim"))))
+  if program.sim == "hearsay" and tree.has_command("hearsay") then
+    return SETTINGS:format('"hearsay"')
+  end
+  -- The executable may move, and the file may get to another machine. Then the PATH has to serve.
+  local words = assert(program.words("sim"))
+  return SETTINGS:format(('io.open(%q)\n  and %q or "hearsay"'):format(words[1],
+    escape.command(words)))
 end
 
 -- Adds our hints about common Lua mistakes to the errors of specs. Busted catches those errors with
@@ -154,7 +165,7 @@ end
 
 --- Runs specs. If a test fails, busted ends the process with status 1.
 ---@param paths string[]
----@param args string[] busted's own options
+---@param args string[] the arguments for busted, which name those specs or their folders
 ---@return integer status
 function busted.run(paths, args)
   add_unpacked_modules()
@@ -166,6 +177,7 @@ function busted.run(paths, args)
     end
   end
   coverage.stand_in()
+  surroundings.allow_seeding()
   explain_errors()
   local exit, list_inputs = os.exit, spec_inputs.record()
   -- The exit status is 0 or 1, never the number of failed tests.
@@ -173,7 +185,7 @@ function busted.run(paths, args)
     list_inputs()
     exit(math.min(failed, 1), true)
   end)
-  rawset(_G, "arg", lists.append(lists.append({}, paths), args))
+  rawset(_G, "arg", args)
   require("busted.runner")({ standalone = false })
   list_inputs()
   return 0

@@ -1,5 +1,6 @@
 --- Finds the files that may be specs.
 
+local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local system = require "sim.base.system"
 local tree = require "sim.program.tree"
@@ -54,6 +55,18 @@ function spec_files.is_likely(path)
     or path:find("%.lua$") ~= nil and system.is_file(path) and begins_as_spec(path)
 end
 
+-- Returns the settings in the .busted file of a folder. Busted reports the mistakes in that file,
+-- so here a faulty file counts as empty.
+---@param folder string
+---@return table? # nil if there is no such file
+local function settings_in(folder)
+  if not system.is_file(folder .. "/.busted") then
+    return nil
+  end
+  local has_run, settings = pcall(dofile, folder .. "/.busted")
+  return has_run and type(settings) == "table" and settings or {}
+end
+
 -- Returns the patterns of an option in the settings of busted, such as "pattern".
 ---@param settings table what a .busted file returns
 ---@param option string
@@ -63,34 +76,39 @@ local function patterns_of(settings, option)
   return type(found) == "table" and found or { found }
 end
 
--- Returns the settings in the .busted file of a folder, or else of the working folder. Busted
--- reports the mistakes in that file, so here a faulty file counts as empty.
+--- Returns the options that make busted use the patterns in a folder's own .busted file. Busted
+--- itself reads only that of the working folder.
 ---@param folder string
----@return table
-local function settings_for(folder)
-  local path = lists.find({ folder .. "/.busted", ".busted" }, system.is_file)
-  if not path then
-    return {}
+---@return string[]
+function spec_files.options_of(folder)
+  local words, settings = {}, folder ~= "." and settings_in(folder) or {}
+  for _, option in ipairs({ "pattern", "exclude-pattern" }) do
+    lists.append(words, lists.map(patterns_of(settings, option), function(pattern)
+      return ("--%s=%s"):format(option, pattern)
+    end))
   end
-  local has_run, settings = pcall(dofile, path)
-  return has_run and type(settings) == "table" and settings or {}
+  return words
 end
 
---- Lists the Lua files below a folder whose names end in _spec.lua, or match the `pattern` in
---- .busted.
+--- Lists the Lua files that busted would run in a folder: those whose names match the `pattern` in
+--- .busted, or else contain "_spec". Like busted, it skips only hidden files and folders.
 ---@param folder string
----@return string[] sorted
+---@return string[]
 function spec_files.below(folder)
-  local files = tree.files(folder .. "/", nil, "-name '*.lua'")
-  local settings = files[1] and settings_for(folder) or {}
-  local function matches(path, option)
-    return lists.find(patterns_of(settings, option), function(pattern)
+  local text = system.run(("cd -- %s && find -L . -name '.?*' -prune -o -type f -name '*.lua' "
+    .. "-print0 2>/dev/null; true"):format(kinds.quote(folder)))
+  local files = lists.matches(text or "", "%.(/[^\0]+)\0")
+  local settings = files[1] and (settings_in(folder) or settings_in(".")) or {}
+  local wanted = patterns_of(settings, "pattern")
+  local function matches(path, patterns)
+    return lists.find(patterns, function(pattern)
       return pattern ~= "" and tree.name(path):find(pattern) ~= nil
     end) ~= nil
   end
-  return lists.filter(files, function(path)
-    return path:find("_spec%.lua$") ~= nil
-      or matches(path, "pattern") and not matches(path, "exclude-pattern")
+  return lists.map(files, function(path)
+    local is_spec = matches(path, wanted[1] and wanted or { "_spec" })
+      and not matches(path, patterns_of(settings, "exclude-pattern"))
+    return is_spec and folder .. path or nil
   end)
 end
 

@@ -37,6 +37,49 @@ describe("a spec that is given to test", function()
     assert.matches("after %-%-", sh:run("./sim test " .. sh:path("spec") .. " --seed 2").err)
   end)
 
+  it("may seed its random numbers, as busted's --shuffle does", function()
+    local ran = sh:run("./sim test " .. sh:write("seeded_spec.lua", [[
+      randomize()
+      it("one", function() end)
+      it("repeats a seeded case", function()
+        math.randomseed(7)
+        local first = math.random(1 << 40)
+        math.randomseed(7)
+        assert.equal(first, math.random(1 << 40))
+      end)]]) .. " -- --shuffle")
+    assert.same({ 0, "2 successes" }, { ran.status, ran.out:match("%d+ successes") })
+  end)
+
+  it("runs with its folder wherever busted would find it, even beside a program", function()
+    local own = shell.open(finally)
+    local specs = { "a_spec.lua", "tests/a_spec.lua", "test/a_spec.lua", "examples/a_spec.lua",
+      "store/a_spec.lua", "a/b/c/d/e/f/g/a_spec.lua", "raft_specs.lua", "raft_spec_slow.lua" }
+    for _, path in ipairs({ ".hidden/a_spec.lua", table.unpack(specs) }) do
+      os.execute("mkdir -p " .. shell.quote(own:path(path):match("^(.*)/")))
+      own:write(path, 'it("fails", function() assert.equal(1, 2) end)')
+    end
+    own:write("echo.lua", shell.read("challenges/echo_1.lua"))
+    local ran = own:run(own.root .. "/sim test .", { cwd = own.folder })
+    assert.same({ 1, #specs .. " failures" }, { ran.status, ran.out:match("%d+ failures") })
+    ran = own:run(own.root .. "/sim test . -w echo --time-limit 1 --no-report",
+      { cwd = own.folder })
+    assert.equal(0, ran.status)
+    assert.matches("the specs in . do not run", ran.err, 1, true)
+  end)
+
+  it("runs from .busted with the hearsay in the PATH, if the executable has moved", function()
+    local own = shell.open(finally)
+    own:run(own.root .. "/sim new 3b", { cwd = own.folder })
+    local settings, count = own:read(".busted"):gsub('"/', '"/moved/')
+    assert.is_true(count > 0)
+    own:write(".busted", settings)
+    own:write("hearsay", '#!/bin/sh\necho "started with $*"\n')
+    local ran = own:run(("chmod +x hearsay && PATH=$PWD:$PATH %s/node --lua %s"):format(own.root,
+      own:write("plain.lua", 'package.preload["hearsay.seen"] = nil dofile(".busted")')),
+      { cwd = own.folder })
+    assert.equal("started with test .busted --\n", ran.out)
+  end)
+
   it("runs as a node if it is one", function()
     local ran = sh:run(("./sim test %s --time-limit 1 --json --no-report --store %s"):format(
       sh:write("node_spec.lua", shell.read("challenges/echo_1.lua")), sh:path("store")))
