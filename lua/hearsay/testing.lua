@@ -6,7 +6,7 @@
 --
 --     describe("my broadcast", function()
 --       it("reaches everybody within a second", function()
---         local nodes = testing.start("broadcast.lua", { nodes = 5, latency = 100, strict = true })
+--         local nodes = testing.start("broadcast.lua", { nodes = 5, latency = 100 })
 --         nodes:ask("n0", { type = "broadcast", message = 7 })
 --         nodes:eventually(1, function()
 --           local reply = nodes:ask("n4", { type = "read" })
@@ -16,9 +16,9 @@
 --     end)
 --
 -- Run it with `./sim test my_spec.lua`. Nothing here waits for real time, and
--- the same seed gives the same run. Functions raise if the cluster itself fails. With `strict` they
--- also raise if a node breaks a fact, has an error in a handler or timer, or refuses a message of
--- another node.
+-- the same seed gives the same run. Functions raise if the cluster itself fails. They also raise if
+-- a node breaks a fact, has an error in a handler or timer, or refuses a message of another node,
+-- unless `strict` is false.
 -- @module hearsay.testing
 
 local c_module = require "sim.program.c_module"
@@ -173,40 +173,31 @@ local function warn(self, text)
   io.stderr:write("hearsay.testing: warning: ", text, "\n")
 end
 
--- Reports a mistake of a node: it raises with `strict`, and else prints the first of its kind.
-local function report(self, kind, text)
-  if self.is_strict then
-    error(text, 0)
-  elseif not self.has_warned[kind] then
-    self.has_warned[kind] = true
-    if kind ~= "error" then -- a script error has a hint of its own, which quotes its line
-      table.insert(self.warnings, text)
-    end
-    io.stderr:write("hearsay.testing: warning: ", text, "; strict = true makes this fail\n")
-  end
+local function fail(text)
+  error(text, 0)
 end
 
 -- Reports what has gone wrong in the nodes since the last call.
 local function check(self)
-  if self.is_strict == false then
+  if not self.is_strict then
     return
   end
   local broken = self.world:broken()
   if broken.first and not self.has_broken then
     self.has_broken = true
-    report(self, "fact", broken.first.node .. " " .. facts.describe_broken(broken, self.start_us))
+    self.on_mistake(broken.first.node .. " " .. facts.describe_broken(broken, self.start_us))
   end
   local refusal = not self.has_refused and refusals.find(self.world)[1]
   if refusal then
     self.has_refused = true
-    report(self, "refusal", refusal.node .. ": " .. refusals.describe(refusal))
+    self.on_mistake(refusal.node .. ": " .. refusals.describe(refusal))
   end
   local ignored = not self.has_warned.ignored and spec_hints.ignored_node(self.cluster)
   if ignored then
     self.has_warned.ignored = true
     warn(self, ignored)
   end
-  for _, id in ipairs(self.has_warned.error and {} or self.ids) do
+  for _, id in ipairs(self.ids) do
     local news = self.world:log(id, self.checked_bytes[id])
     self.checked_bytes[id] = (self.checked_bytes[id] or 0) + #news
     local warning = not self.has_warned.node and news:match("hearsay: warning ([^\n]+)")
@@ -216,7 +207,7 @@ local function check(self)
     end
     local _, first = crashes.find(news)
     if first then
-      report(self, "error", ("script error on %s: %s"):format(id, format.clean(first)))
+      self.on_mistake(("script error on %s: %s"):format(id, format.clean(first)))
     end
   end
 end
@@ -361,9 +352,9 @@ end
 -- @tparam[opt] table options.services a list of services that the nodes can call, each from
 --   `service` of sim.workloads
 -- @tparam[opt=true] boolean options.init false leaves it to the test
--- @tparam[opt] boolean options.strict true: a broken fact (node.claim, node.always), an error in a
---   handler or timer, or a message without a handler or a declared field fails the test, unless
---   the test gets that error as a reply. By default they print a warning; false ignores them
+-- @tparam[opt=true] boolean options.strict a broken fact (node.claim, node.always), an uncaught
+--   error in a handler or timer, or a node's message without a handler or a declared field fails
+--   the test. false is for a test that expects such errors
 -- @treturn nodes `ids`, and the methods below. `services` has the `state` of each declared service,
 --   and the messages that it has `received`, under the service's name
 function testing.start(script, options)
@@ -387,7 +378,9 @@ function testing.start(script, options)
     holds = {}, -- by number, the messages that each waits for, in words
     warnings = {}, -- those that were printed
     unread = {}, -- texts of the world's journal
-    is_strict = options.strict, has_warned = {}, checked_bytes = {}, -- of each node's log
+    is_strict = options.strict ~= false,
+    on_mistake = fail, -- gets the text of a node's mistake; the console only prints it
+    has_warned = {}, checked_bytes = {}, -- of each node's log
   }, Nodes)
   self.world:journal() -- turns it on
   if options.init ~= false then

@@ -35,7 +35,7 @@ local function after_an_error(path, request)
   local file <close> = assert(io.open(path))
   local text = TRAPPED .. "do\n" .. file:read("a"):gsub("^#![^\n]*", "") .. "end\n"
   return bench.with_script(text, function(script)
-    local nodes = testing.start(script, { nodes = 2 })
+    local nodes = testing.start(script, { nodes = 2, strict = false })
     nodes:run(3) -- until the nodes have greeted each other
     assert(nodes:ask("n0", { type = "trap" }))
     nodes:ask("n0", request(1), 1)

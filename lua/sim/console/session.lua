@@ -1,6 +1,7 @@
 --- A console session holds a hearsay.testing cluster, the user's variables, and the steps typed so
 --- far.
 
+local copy_of = require "sim.base.copy"
 local effects = require "sim.console.effects"
 local environments = require "sim.console.environment"
 local format = require "sim.base.format"
@@ -23,6 +24,7 @@ local ENDED = "The cluster has ended. save() still works, and nodes = start() be
 ---@class sim.console.Session
 ---@field script string
 ---@field options table the options for testing.start
+---@field has_mistakes boolean? true if a node has made a mistake that would fail a spec
 ---@field style table the terminal's colours, from cli.terminal
 ---@field globals table the globals of the typed code
 ---@field environment sim.console.Environment
@@ -49,6 +51,13 @@ end
 ---@return table
 function Session:start()
   self.nodes = testing.start(self.script, self.options)
+  local is_first = true
+  function self.nodes.on_mistake(text) -- the user may want to look at the nodes after a mistake
+    if is_first then
+      io.stderr:write("hearsay: warning: ", text, "; a saved spec gets strict = false\n")
+    end
+    is_first, self.has_mistakes = false, true
+  end
   self.source = self:read_source()
   self.effects = effects.watch(self.nodes)
   return self.nodes
@@ -139,7 +148,11 @@ end
 ---@return boolean
 function Session:save(path)
   local source = self:read_source()
-  local text, count, unasserted = spec.write(self.script, source, self.options, self.steps,
+  local options = copy_of(self.options)
+  if self.has_mistakes then
+    options.strict = false
+  end
+  local text, count, unasserted = spec.write(self.script, source, options, self.steps,
     self.environment)
   local ok, why = system.write(path, text)
   self.saved[path] = true

@@ -370,7 +370,7 @@ function starters.script(task, command, path)
   lines[#lines + 1] = "--"
   lines[#lines + 1] = ("-- A unit test is a file like this, which `%s --lua` runs:"):format(
     program.node)
-  lines[#lines + 1] = ('--   local nodes = require("hearsay.testing").start(%s, { strict = true })')
+  lines[#lines + 1] = ('--   local nodes = require("hearsay.testing").start(%s)')
     :format(("%q"):format(layout.clean(path)))
   lines[#lines + 1] = ('--   assert(nodes:ask("n0", %s))'):format(form.request)
   return ("%s\n--\n-- Next: %s\n\n%s"):format(table.concat(lines, "\n"), command, form.code)

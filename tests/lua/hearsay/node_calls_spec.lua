@@ -39,6 +39,7 @@ describe("node.rpc", function()
   end)
 
   it("returns nil and the error that came, even one of code 0", function()
+    nodes = start(PAIR, { nodes = 2, latency = 10, strict = false })
     assert.same({ 30, "txn_conflict", true, "not now" }, ask({ type = "refuse" }).err)
     local zero = ask({ type = "zero" })
     assert.same({ 0, "timeout", false, "mine" }, zero.err)
@@ -152,13 +153,13 @@ describe("node.rpc", function()
     assert.matches("node.rpc waits, so it must be called in a handler, a timer's function or "
       .. "node.spawn, not in the script's main part",
       load_error('node.rpc("n1", { type = "x" })'), 1, true)
-    local _, err = answer([[
+    local err = node_lab.crash([[
       node.on("go", function()
         coroutine.wrap(function() node.sleep(1) end)()
       end)
     ]])
     assert.matches("in the handler's own coroutine, not in another", err.text, 1, true)
-    _, err = answer([[
+    err = node_lab.crash([[
       node.on("go", function()
         table.sort({ 2, 1 }, function(a, b) node.sleep(1) return a < b end)
       end)
@@ -176,7 +177,7 @@ describe("node.rpc", function()
       ['node.send("n0", { x = 1 })'] = 'a body needs a string field "type"',
       ['node.reply({}, { type = "x" })'] = "expected a message: it has no src",
     }) do
-      local _, err = answer(('node.on("go", function() %s end)'):format(call))
+      local err = node_lab.crash(('node.on("go", function() %s end)'):format(call))
       assert.equal("crash", err.name)
       assert.matches(expected, err.text, 1, true)
     end
@@ -222,8 +223,8 @@ describe("time", function()
     node.on("notes", function() return { type = "notes_ok", notes = notes } end)
     node.on("say", function(msg) note(msg.body.text) end)
   ]]
-  local function notes(script, seconds)
-    local nodes = start(NOTES:format(script))
+  local function notes(script, seconds, options)
+    local nodes = start(NOTES:format(script), options)
     nodes:run(seconds)
     return nodes:ask("n0", { type = "notes" }).notes, nodes
   end
@@ -279,7 +280,7 @@ describe("time", function()
   it("keeps a timer that raises going, and says what it raised", function()
     local list, nodes = notes([[
       node.every(0.4, function() note("") error("every time") end)
-    ]], 1)
+    ]], 1, { strict = false })
     assert.same({ "400", "800" }, list)
     local _, count = nodes:log("n0"):gsub("every time\nstack traceback", "")
     assert.equal(2, count)
@@ -301,7 +302,7 @@ describe("time", function()
       ["node.every(0, print)"] = "a period must be at least a microsecond",
       ["node.every(1, print, 1)"] = "jitter is a part of the period, 0 <= x < 1",
     }) do
-      local _, err = answer(('node.on("go", function() %s end)'):format(call))
+      local err = node_lab.crash(('node.on("go", function() %s end)'):format(call))
       assert.matches(expected, err.text, 1, true)
     end
   end)

@@ -27,4 +27,9 @@ function node_lab.answer(script, body, options)
   return node_lab.start(script, options):ask("n0", body or { type = "go" })
 end
 
+-- Returns the error that a client gets from a handler of "go" which is expected to raise.
+function node_lab.crash(script)
+  return select(2, node_lab.answer(script, nil, { strict = false }))
+end
+
 return node_lab

@@ -79,7 +79,7 @@ describe("a handler", function()
       { 'return { type = "go_ok", f = print }', "f: cannot encode a function" },
       { 'return { type = "go_ok", [1] = 2 }', "object keys must be strings" },
     }) do
-      local nodes = start(('node.on("go", function() %s end)'):format(case[1]))
+      local nodes = start(('node.on("go", function() %s end)'):format(case[1]), { strict = false })
       local reply, err = nodes:ask("n0", { type = "go" })
       assert.is_nil(reply)
       assert.equal("crash", err.name)
@@ -123,7 +123,7 @@ describe("errors in a handler", function()
       node.on("go", function() deeper() end)
       node.on("odd", function() error({ no = "text" }) end)
       node.on("fine", function() return { type = "fine_ok" } end)
-    ]])
+    ]], { strict = false })
     local _, err = nodes:ask("n0", { type = "go" })
     assert.equal("crash", err.name)
     assert.matches(":3: oops$", err.text)
@@ -153,7 +153,7 @@ describe("errors in a handler", function()
   end)
 
   it("do not lose the errors of others: a coroutine of its own is not the handler's", function()
-    local _, err = answer([[
+    local err = node_lab.crash([[
       node.on("go", function() coroutine.yield(5) end)
     ]])
     assert.equal("crash", err.name)
@@ -289,7 +289,7 @@ describe("init", function()
     local nodes = start([[
       node.on_init(function() error("not today") end)
       node.on("go", function() return { type = "go_ok" } end)
-    ]], { init = false })
+    ]], { init = false, strict = false })
     local ok, message = nodes.cluster:init()
     assert.is_nil(ok)
     assert.matches('n0 did not answer "init": crash %(13%): a function given to on_init failed',
@@ -393,7 +393,7 @@ describe("a script", function()
     assert.matches(":2: undeclared global 'nodee'", load_error("nodee.on()"))
     assert.matches(":2: assignment to undeclared global 'count' %(write: local count%)",
       load_error("count = 1"))
-    local _, err = answer([[node.on("go", function() count = 1 end)]])
+    local err = node_lab.crash([[node.on("go", function() count = 1 end)]])
     assert.matches("assignment to undeclared global 'count'", err.text)
   end)
 

@@ -134,14 +134,14 @@ describe("a mistake of a node in a test", function()
     ['node.always(false, "no debts")'] = 'n%d breaks the rule "no debts"',
     ['error("boom")'] = "script error on n0: .*boom",
   }) do
-    it("fails it with strict, and else is a warning: " .. code, function()
+    it("fails it, unless strict is false: " .. code, function()
       local function run(strict)
         return sh:run("./node --lua " .. sh:write("test.lua", TEST:format(code, strict)))
       end
       local strict, default, lax = run(true), run(nil), run(false)
-      assert.same({ true, 0, 0, "" }, { strict.status ~= 0, default.status, lax.status, lax.err })
+      assert.same({ 1, 1, 0, "" }, { strict.status, default.status, lax.status, lax.err })
       assert.matches(said, strict.err)
-      assert.matches("^hearsay.testing: warning: " .. said .. "[^\n]*\n$", default.err)
+      assert.matches(said, default.err)
     end)
   end
 end)

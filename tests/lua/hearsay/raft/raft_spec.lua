@@ -10,9 +10,9 @@ local testing = require "hearsay.testing"
 local SCRIPT = "tests/lua/fixtures/raft.lua"
 local ELECTION = 0.5 -- the default
 
-local function start(count, seed, args, latency)
+local function start(count, seed, args, latency, strict)
   local nodes = testing.start(SCRIPT, { nodes = count, seed = seed, latency = latency or 5,
-    latency_dist = "exponential", args = args })
+    latency_dist = "exponential", args = args, strict = strict })
   nodes:run(2)
   return nodes
 end
@@ -225,7 +225,7 @@ describe("a server", function()
   end)
 
   it("answers with the error of a change that failed, and continues", function()
-    local nodes = start(3, 1)
+    local nodes = start(3, 1, nil, nil, false)
     for value, name in pairs({ refuse = "abort", ["break"] = "crash" }) do
       local _, err = change(nodes, "n1", value)
       assert.equal(name, err.name)

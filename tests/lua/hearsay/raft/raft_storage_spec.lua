@@ -177,7 +177,7 @@ end)
 
 describe("stored state", function()
   -- A group whose nodes find these records in their journals.
-  local function start_from(records, count, args, script)
+  local function start_from(records, count, args, script, strict)
     local writer = testing.start([[
       local node, log = require "hearsay", require "hearsay.log"
       node.on("write", function(msg)
@@ -191,7 +191,7 @@ describe("stored state", function()
     ]])
     assert(writer:ask("n0", { type = "write", records = records }))
     local nodes = testing.start(script or lab.SCRIPT, { nodes = count, init = false,
-      args = { "durable=true", args } })
+      args = { "durable=true", args }, strict = strict })
     for _, id in ipairs(nodes.ids) do
       nodes:kill(id)
       nodes:file(id, "raft.log", writer:file("n0", "raft.log"))
@@ -264,7 +264,7 @@ describe("stored state", function()
   end)
 
   it("of a newer version is refused", function()
-    local nodes = start_from({ { "version", 4 } }, 1)
+    local nodes = start_from({ { "version", 4 } }, 1, nil, nil, false)
     assert.truthy(nodes:log("n0"):find("raft.log has state of version 4", 1, true))
   end)
 end)

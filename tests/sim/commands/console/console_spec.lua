@@ -35,6 +35,12 @@ describe("the console", function()
     return text
   end
 
+  it("goes on after a script error, and saves a spec that expects it", function()
+    local text = saved(odd, 'nodes:ask("n0", { type = "raise" })\nnodes:run(1)')
+    assert.matches('strict = false.*"raise".*nodes:run%(1%)', text)
+    assert.not_matches("strict", saved(odd, "nodes:run(1)"))
+  end)
+
   it("shows the values of each step, and the messages that it caused", function()
     local ran = piped(FLOOD .. " --node-count 3 --topology line --latency 100", [[
 nodes:ask("n0", { type = "broadcast", message = 7 })
