@@ -3,6 +3,7 @@
 
 local arguments = require "sim.cli.arguments"
 local command_line = require "hearsay.command_line"
+local check_topology = require "sim.cli.topology_option"
 local commands = require "sim.commands"
 local escape = require "sim.base.escape"
 local failure = require "sim.base.failure"
@@ -94,12 +95,14 @@ local function run(guard, parsed, name, ...)
   end
   local args = { ... }
   local function read()
-    return arguments.read(args, name, function(line)
+    local read_line = arguments.read(args, name, function(line)
       parsed.opts = line
       if (line.junit or line.markdown) and not line.help then
         require("sim.ci").write_unfinished(line, name)
       end
     end)
+    check_topology(read_line, { name, table.unpack(args) })
+    return read_line
   end
   local opts
   if command.follows_saves then

@@ -59,6 +59,7 @@ local REFUSALS = {
   "regions: london is the id of a node",
   "two.lua: nodes: there is no node n0",
   "a partition needs a node on the other side",
+  "%-%-topology has no effect, since the script chooses its own graph",
 }
 
 -- Wrong programs, the faults that they do not survive, programs that do, and options.

@@ -1,0 +1,72 @@
+--- Refuses --topology if the script's own parameter leaves it without any effect, and prints the
+--- command that sets that parameter.
+
+local declared = require "sim.graph.declared"
+local description = require "sim.options.description"
+local escape = require "sim.base.escape"
+local failure = require "sim.base.failure"
+local idle_topology = require "sim.options.idle_topology"
+local lists = require "sim.base.lists"
+local program = require "cli.program"
+
+local MAX_NODES = 25 -- in the cluster that shows what the script does with a topology message
+
+-- Returns whether a script keeps its own graph once it has handled a topology message. Its handler
+-- may set other neighbours. If the script fails before that, the run itself reports why.
+---@param run sim.Description
+---@return boolean
+local function keeps_graph(run)
+  local words = description.command(run)
+  local has_started, nodes = pcall(require("hearsay.testing").start, words[1], {
+    nodes = { table.unpack(run.nodes, 1, math.min(#run.nodes, MAX_NODES)) },
+    args = { table.unpack(words, 2) }, topology = run.topology, strict = false })
+  if not has_started then
+    return false
+  end
+  local world <close> = nodes.world
+  return not declared.is_set_aside(declared.of(world))
+end
+
+-- Returns a command's words with a parameter in place of the first --topology, and without any
+-- other choice of a topology.
+---@param words string[]
+---@param parameter string
+---@return string[]
+local function with_parameter(words, parameter)
+  local kept = {}
+  for i, word in ipairs(words) do
+    local is_option = word == "--topology" or word:find("^%-%-topology=")
+    if is_option and not lists.contains(kept, parameter) then
+      table.insert(kept, parameter)
+    elseif not (is_option or words[i - 1] == "--topology" or word:find("^topology=")) then
+      table.insert(kept, word)
+    end
+  end
+  return kept
+end
+
+--- Raises a failure if the only program would run another graph than that of --topology. Commands
+--- that repeat an earlier run are exempt: a search chooses --topology for every program, and prints
+--- its commands with --strict.
+---@param opts sim.CommandLine
+---@param words string[] the command's name and its arguments
+return function(opts, words)
+  if not opts.run or opts.help or opts.merge then
+    return
+  end
+  local several = opts.several or { bin = {}, topology = { opts.run.topology } }
+  if opts.recorded or opts.run.strict or several.bin[2]
+    or not lists.contains(opts.typed, "topology") then
+    return
+  end
+  for _, name in ipairs(several.topology) do
+    local run = description.vary(opts.run, { topology = name })
+    local own = idle_topology(run)
+    if own and keeps_graph(run) then
+      local parameter = "topology=" .. table.concat(several.topology, ",")
+      failure.raise(("--topology has no effect, since the script chooses its own graph, %s.\n"
+        .. "Set its parameter instead:\n  %s %s"):format(own, program.sim,
+        escape.command(with_parameter(words, parameter))), failure.BAD_OPTIONS)
+    end
+  end
+end
