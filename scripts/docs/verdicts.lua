@@ -4,12 +4,11 @@ local codes = require "sim.verdict.codes"
 local policy = require "sim.verdict.policy"
 
 local SIGNS = { VALID = "✔", DOUBT = "!", DEFECT = "!", UNKNOWN = "?", INVALID = "✘",
-  SAME = "=" }
-local AMENDMENTS = { { "strict", "with `--strict`" }, { "search", "in a search" },
+  OVERLOOKED = "✘", SAME = "=" }
+local AMENDMENTS = { { "lenient", "with `--no-strict`" }, { "search", "in a search" },
   { "slowed", "if a search chose the latency or the size" },
-  { "short", "in a short load" }, { "challenge", "in a challenge" },
-  { "refuted", "in a challenge or a search, if the checker gives no verdict" },
-  { "compared", "if a search adds `--converge`" } }
+  { "short", "in a short load" }, { "ranked", "in `compare`" },
+  { "compared", "if a challenge or a search adds `--converge`" } }
 
 -- What each class gets with added latency. The page states this rule, so a row has only exceptions.
 local WITH_LATENCY = { violation = "!", crash = "!", hang = "✔" }

@@ -100,8 +100,8 @@ describe("the topology of a script", function()
   it("is held to the limits of --challenge by test and watch", function()
     local ran = sh:run(("./sim test --challenge 3e %s topology=line --time-limit 6 --no-report "
       .. "--store %s"):format(SCRIPT, sh:path("store")))
-    assert.matches("25 nodes.*! WARNING.* too slow for challenge 3e: median",
-      ran.out)
+    assert.matches("25 nodes.*✘ INVALID +too slow for challenge 3e: median", ran.out)
+    assert.equal(1, ran.status)
     local opts = require("sim.options.parser").parse({ SCRIPT, "--challenge", "3e", "--time-limit",
       "2" }, require("sim.commands").find("watch"))
     assert.matches("\n within the limits of 3e\n", changes.render(nil, watch.run(opts)))
@@ -112,16 +112,46 @@ describe("an explicit --topology", function()
   local sh = shell.open(teardown)
   local UNUSED = "%-%-topology line: the values travelled along star instead"
 
-  it("gets a warning from each command if the values do not follow it", function()
-    assert.same({ "unused topology" },
-      warning_kinds(bench.valid(SCRIPT, SMALL .. "--topology line")))
-    local ran = sh:run(("./sim explore %s --topology line --seeds 1"):format(SCRIPT))
-    assert.matches(UNUSED, ran.err)
-    ran = sh:run(("./sim compare %s %s --topology line,total --limits messages=20"):format(SCRIPT,
-      SMALL))
-    assert.matches(UNUSED, ran.out)
-    assert.matches(" star, not line .* star, not total ", ran.out)
-    assert.matches("No winner: the 2 cheapest rows", ran.out)
+  local function test(script, words)
+    return sh:run(("./sim test %s %s %s --no-report --store %s"):format(script, words, SMALL,
+      sh:path("store")))
+  end
+
+  it("is refused if the script's parameter leaves it without any effect", function()
+    for command, advice in pairs({
+      ["test %s --topology line --seed 2"] = "test %s topology=line --seed 2",
+      ["explore %s topology=ring --topology=line"] = "explore %s topology=line",
+      ["compare %s --topology star,line"] = "compare %s topology=star,line",
+    }) do
+      local ran = sh:run("./sim " .. command:format(SCRIPT))
+      assert.same({ 254, "", advice:format(SCRIPT) },
+        { ran.status, ran.out, ran.err:match("has no effect.*\n  %./sim (.*)\n$") })
+    end
+  end)
+
+  it("is accepted if the script runs that graph", function()
+    for _, words in ipairs({ "--topology star", "topology=given --topology line" }) do
+      assert.equal(0, test(SCRIPT, words).status)
+    end
+  end)
+
+  it("is accepted if a handler replaces the script's graph", function()
+    local text, count = shell.read(SCRIPT)
+      :gsub('"topology", function%(%)', "%0 spread.neighbours = node.peers")
+    assert.equal(1, count)
+    assert.equal(0, test(sh:write("replaces.lua", text), "--topology line").status)
+  end)
+
+  it("only gets a warning in the commands that a search prints", function()
+    local ran = test(SCRIPT, "--topology line --strict")
+    assert.equal(0, ran.status)
+    assert.matches(UNUSED, (ran.out:gsub("%s+", " ")))
+  end)
+
+  it("gets a warning if the values do not follow it in one of several programs", function()
+    local ran = sh:run(("./sim compare %s challenges/broadcast_3b.lua %s --topology line --seeds 1")
+      :format(SCRIPT, SMALL))
+    assert.matches(UNUSED, (ran.out:gsub("%s+", " ")))
   end)
 
   it("gets none if they follow it, or a part of it", function()

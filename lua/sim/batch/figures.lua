@@ -11,7 +11,7 @@ return {
   summarize = function(run)
     local figures = keys.figures(run)
     return {
-      valid = decide(run.findings, policy.of(run, "strict", "search")).valid,
+      valid = decide(run.findings, policy.of(run, "search")).valid,
       verdict = verdicts.plain(verdicts.of(run)), figures = figures,
       workload = run.workload, interrupted = run.interrupted, fingerprint = run.fingerprint,
       operations = #run.history, messages = run.results.net.all["msg-count"], command = run.command,

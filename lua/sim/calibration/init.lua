@@ -115,7 +115,7 @@ end
 ---@param run sim.Run
 ---@return boolean
 local function has_failed(run)
-  return decide(run.findings, policy.of(run, "strict", "search")).valid == false
+  return decide(run.findings, policy.of(run, "search")).valid == false
 end
 
 -- Whether a failed run passes if it waits longer before its final reads. It repeats the run with a

@@ -59,6 +59,13 @@ function doubts.few_served(task, counts)
     format.whole(counts.ok), format.count(counts.operations, "operation")) or nil
 end
 
+--- Returns the words that introduce the result of a challenge's extra run with faults.
+---@param task table
+---@return string
+function doubts.with_faults(task)
+  return ("with %ss, which %s must survive too: "):format(task.also.fault, task.name)
+end
+
 ---@param attempt sim.Attempt a run whose verdict is anything but a clean pass
 ---@param condition string a prefix for the warning, such as "at a tenth of the challenge's rate, "
 ---@return sim.Doubt
@@ -101,8 +108,7 @@ function doubts.of(state)
   end
   local faulty = state.faulty
   if faulty and faulty.account.mark ~= "VALID" and faulty.account.kind ~= worst.account.kind then
-    table.insert(found, of_verdict(faulty,
-      ("with %ss, which %s must survive too: "):format(task.also.fault, task.name)))
+    table.insert(found, of_verdict(faulty, doubts.with_faults(task)))
   end
   local few = doubts.few_served(task, least_served)
   if few then

@@ -72,7 +72,7 @@ local HEAVY_RATE = 1000
 ---@field bin string
 ---@field verdict sim.Verdict the combined verdict of all seeds
 ---@field tried sim.Tried the faults that the runs injected, and those that were left out
----@field is_passed boolean whether every seed that ran has passed
+---@field is_passed boolean whether every seed that ran has passed, and `faulty` has not failed
 ---@field is_reduced boolean? true if the program failed even at a tenth of the challenge's rate
 ---@field cannot_judge boolean? true if nothing failed, but a seed or the program could not be
 ---   judged
@@ -244,7 +244,8 @@ local function verdict_of(result, state, tally)
       code == "doubt" and result.doubts[1].text or seeds .. " passed" .. rest)
   end
   local reason = reasons.failure(shown.account)
-  return verdicts.new(mark, reason.kind, reason.text)
+  local condition = shown == result.faulty and doubts.with_faults(result.task) or ""
+  return verdicts.new(mark, reason.kind, condition .. reason.text)
 end
 
 ---@param state sim.GradeState
@@ -293,7 +294,10 @@ function grade.of(state)
   end
   local passed, failed, unknown = with_validity(true), with_validity(false),
     with_validity("unknown")
-  local is_passed = #passed == #attempts
+  if not failed[1] and state.faulty and state.faulty.passes == false then
+    failed = { state.faulty }
+  end
+  local is_passed = #passed == #attempts and not failed[1]
   local worst = failed[1]
   for _, attempt in ipairs(failed) do
     worst = marks.is_worse(attempt.account.mark, worst.account.mark) and attempt or worst

@@ -48,8 +48,8 @@ local function agreement(attempts, faulty)
   elseif faulty and faulty.account.mark ~= "VALID" then
     return nil
   elseif not any(function(attempt)
-    return not attempt.agree or attempt.account.valid ~= true or attempt.has_defects
-      or attempt.account["checks-off"][1] ~= nil
+    local is_correct = attempt.account.valid == true or accounts.misses_limits(attempt.account)
+    return not (attempt.agree and is_correct) or attempt.account["checks-off"][1] ~= nil
   end) then
     return "final node states agree"
   end
@@ -63,6 +63,9 @@ local function summary(result)
     parts[1] = parts[1] .. " in real time"
   elseif result.is_reduced then
     parts[1] = "failed even at a tenth of the challenge's rate"
+  end
+  if result.shown == result.faulty then
+    parts[1] = ("%s without %ss"):format(parts[1], result.task.also.fault)
   end
   if total(attempts, "operations") > 0 then
     local share = total(attempts, "ok") / total(attempts, "operations")
@@ -106,7 +109,8 @@ end
 ---@param result sim.Grade
 local function add_figures(page, result)
   local shown = assert(result.shown)
-  if not result.ours or result.cannot_judge or shown.figures.is_empty or shown.is_cut_short then
+  if not result.ours or result.cannot_judge or shown.figures.is_empty or shown.is_cut_short
+    or shown == result.faulty then
     return
   elseif result.task.limits then
     add_limits(page, result)
@@ -164,16 +168,13 @@ local function items_of_failure(result)
   local shown = assert(result.shown)
   local account = shown.account
   local items = accounts.focused(account).items
-  if account.valid == true and account.kind ~= result.verdict.kind then
-    table.insert(items, items_of.new("doubt", "Warning", reasons.doubt(account)))
-  end
   local has_cause = lists.find(items, function(item) return item.role == "cause" end)
   if shown.has_printed and not has_cause then
     table.insert(items,
       { topic = "output", rows = {}, step = next_step.show_output(shown.words) })
   end
   -- The next step is to shrink, which can take minutes for a program.
-  if not result.opts.engine.is_script and reasons.next_kind(account) ~= "report" then
+  if not result.opts.engine.is_script and account.next_kind ~= "report" then
     table.insert(items, { topic = "condition", rows = {},
       step = next_step.recorded("Run it again", shown.command) })
   end
@@ -187,7 +188,9 @@ end
 local function account_of(result, is_alone)
   local account = accounts.new(result.verdict.mark, result.verdict.kind, result.verdict.headline)
   local items = result.is_passed and items_of_pass(result, is_alone) or items_of_failure(result)
-  if not result.is_passed then
+  account.overlooked = not result.is_passed and result.verdict.kind ~= "over the limits"
+    and result.shown.account.overlooked or nil
+  if not result.is_passed and result.shown ~= result.faulty then
     local reason = reasons.failure(result.shown.account)
     local seed = #result.attempts > 1 and ("seed %d: "):format(result.shown.seed) or ""
     account.headline = seed .. reason.text
@@ -337,7 +340,7 @@ end
 function show.data(result)
   local runs = lists.map(result.attempts, function(attempt)
     return { seed = attempt.seed, passed = attempt.passes == true,
-      ["valid?"] = attempt.account.valid, verdict = verdicts.line(attempt.account),
+      ["valid?"] = attempt.account.checker_valid, verdict = verdicts.line(attempt.account),
       [verdicts.KEY] = verdicts.plain(verdicts.of_account(attempt.account)),
       figures = attempt.figures,
       ["operation-count"] = attempt.operations, ["ok-count"] = attempt.ok,
@@ -349,6 +352,7 @@ function show.data(result)
     limits = result.task.limits, doubts = json.array(result.doubts), runs = runs,
     ["cannot-judge"] = result.cannot_judge, engine = result.opts and result.opts.engine.name,
     ["reduced-load"] = result.is_reduced, [verdicts.KEY] = result.verdict,
+    command = not result.is_passed and result.shown and result.shown.command or nil,
     tried = result.tried, ["skipped-count"] = result.skipped,
     caveat = result.opts and result.opts.program.caveat,
     problem = result.problem and format.clean(result.problem) }

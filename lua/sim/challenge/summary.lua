@@ -8,7 +8,6 @@ local lists = require "sim.base.lists"
 local next_step = require "sim.show.next_step"
 local pages = require "sim.show.page"
 local parser = require "sim.options.parser"
-local reasons = require "sim.show.account.reasons"
 local show = require "sim.challenge.show"
 
 ---@class sim.Graded
@@ -32,7 +31,7 @@ local function step_of(result)
   end
   local opts = description.vary(assert(parser.parse_run(attempt.arguments)),
     { engine = result.opts.engine })
-  return next_step.of(reasons.next_kind(attempt.account), opts, { challenge = result.task.name })
+  return next_step.of(attempt.account.next_kind, opts, { challenge = result.task.name })
 end
 
 ---@param graded sim.Grade[]

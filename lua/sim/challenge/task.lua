@@ -55,7 +55,6 @@ local OVERLOADED = "It failed in real time, but this machine was overloaded. Try
 ---@field exit_place string? if a node has exited: "file:line" of its error, or "" without one
 ---@field why_no_node string? the reason why the program is no node at all, if the run shows that
 ---@field has_printed boolean whether a node wrote to its log
----@field has_defects boolean
 ---@field is_enough boolean true if more seeds would only repeat this result, for example because a
 ---   node exited before init, or retried forever
 ---@field is_cut_short boolean? true if the run was stopped early and fails, as when it sends far
@@ -89,21 +88,12 @@ end
 local function decision_of(run)
   local sent = run.counts.servers.sent
   if not (run.interrupted and sent > allowed_messages(run.opts)) then
-    return decide(run.findings, policy.of(run, "challenge"))
+    return decide(run.findings, policy.of(run, "compared"))
   end
   local summary = ("%s messages between nodes in the first %.1f s, which is more than the "
     .. "challenge allows for the whole run"):format(format.whole(sent), run.duration_us / 1e6)
   return decide({ finding.new("over the limits", { evidence = { summary = summary } }) },
-    policy.of(run, "challenge", "hopeless"))
-end
-
----@param decision sim.Decision
----@return sim.Validity
-local function passes(decision)
-  if decision.valid == true then
-    return not finding.first(decision.findings, "over the limits")
-  end
-  return decision.valid
+    policy.of(run, "hopeless"))
 end
 
 -- Returns why a run cannot be judged, or nil. One reason is that on_start stopped it before it had
@@ -118,7 +108,7 @@ local function why_given_up(run, decision, has_fallen_back)
     return is_slow and SLOW or STORMY
   end
   local has_crashed = lists.find(run.findings, function(found) return found.class == "crash" end)
-  return has_fallen_back and overload.is_shown(machine_load) and passes(decision) == false
+  return has_fallen_back and overload.is_shown(machine_load) and decision.valid == false
     and not has_crashed and OVERLOADED or nil
 end
 
@@ -142,7 +132,7 @@ local function repeat_of(run, decision)
   local symptom = finding.symptom(decision.cause)
   local compares = finding.fatal(run.findings)
     or finding.has(symptom, "difference") or is_proven_after_run(symptom)
-    or decision.valid == true and symptom and symptom.evidence.incident
+    or decision.checker_valid == true and symptom and symptom.evidence.incident
       and not finding.first(run.findings, "diverged")
   local changes = { converge = compares and run.opts.converge or false }
   if run.interrupted and decision.valid == false then
@@ -192,7 +182,7 @@ local function attempt_of(run, has_fallen_back)
     messages = run.results.net.all["msg-count"],
     command = results.command(run, again, decision), arguments = printer.words(again),
     words = results.command_words(run, again, decision),
-    passes = given_up and "unknown" or passes(decision),
+    passes = given_up and "unknown" or decision.valid,
     is_cut_short = run.interrupted and decision.valid == false or nil,
     account = given_up and accounts.given_up("cannot judge", given_up)
       or account_of(run, decision) }
@@ -212,9 +202,8 @@ local function attempt_of(run, has_fallen_back)
     return found.evidence.excuses == "run" or found.evidence.excuses == "all"
   end)
   attempt.limit = attempt.account.limit or wide and headline.phrase(wide, run) or nil
-  attempt.has_defects = lists.find(findings, finding.is_defect) ~= nil
   attempt.is_enough = not run.workers[1] or attempt.is_cut_short
-    or decision.valid == false and finding.with(findings, "costly") ~= nil
+    or decision.checker_valid == false and finding.with(findings, "costly") ~= nil
   attempt.is_judged = not (finding.first(run.findings, "no success")
     or finding.with(run.findings, "gives no verdict"))
   return attempt

@@ -46,7 +46,7 @@ local challenge = {
       .. "follow until the time limit of --for is reached. "
       .. "Every seed must pass. Ctrl-C prints the results so far. A pass is "
       .. "marked with ! if many operations failed, if the nodes end with different data, or if a "
-      .. "run has a warning or a bug that Maelstrom overlooks.",
+      .. "run leaves another doubt. A proven bug fails it, even if Maelstrom overlooks that bug.",
     "Without a name it lists the challenges, and the program that you last tried with each.",
   },
   examples = {

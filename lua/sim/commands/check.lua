@@ -5,7 +5,6 @@ local accounts = require "sim.show.account"
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
 local header = require "sim.show.header"
-local items_of = require "sim.show.account.items"
 local json = require "hearsay.json"
 local keys = require "sim.store.keys"
 local lists = require "sim.base.lists"
@@ -46,7 +45,8 @@ local check = {
       help = "The workload of the history in FILE" },
     { name = "consistency-models", takes = "LIST", values = models.names, many = true,
       shown = "those of the run, or strict-serializable", help = "Consistency of transactions" },
-    { name = "strict", help = "Also fail for bugs that Maelstrom's checker overlooks" },
+    { name = "no-strict", help = "Only warn of bugs that Maelstrom's checker overlooks" },
+    { name = "strict", help = "Let those bugs make valid? false, as explore does" },
   },
   status = "0 valid, 1 invalid, 2 unknown (no verdict), 254 bad options, 255 could not read it",
 }
@@ -90,23 +90,9 @@ local function open(opts)
   failure.need(not opts.workload or opts.workload == run.workload,
     ("-w: %s is a run of %s"):format(path, run.workload), failure.BAD_OPTIONS)
   run.opts = description.vary(run.opts, { ["consistency-models"] = opts.consistency_models,
-    strict = opts.strict or nil })
+    strict = opts.strict or nil, ["no-strict"] = opts.no_strict or run.opts.no_strict
+      and not opts.strict })
   return run
-end
-
--- Returns the account of a run, with the problems that Maelstrom's logs show. They make a valid run
--- doubtful.
-local function account_of(run, logged)
-  local account = accounts.with(accounts.of(run), lists.map(logged, function(problem)
-    local item = items_of.new("problem", "", problem.text)
-    item.lines = problem.excerpt
-    return item
-  end))
-  if account.mark == "VALID" and logged[1] then
-    account.mark, account.is_qualified = "DOUBT", true
-    account.headline = "for the checker (" .. account.headline .. "), but the logs show a problem"
-  end
-  return account
 end
 
 function check.main(opts)
@@ -129,8 +115,9 @@ function check.main(opts)
     io.stderr:write("hearsay: ", unused.warning({ "--consistency-models" }, why_unused), "\n")
   end
   local before = run.results
+  run.logged_problems = logged
   run.results, run.details = results.build(run)
-  local account, page = account_of(run, logged), pages.plain(terminal.style(opts))
+  local account, page = accounts.of(run), pages.plain(terminal.style(opts))
   local head = page:lines_of(function(part)
     if page.is_terminal and run.script then
       header.add_title(part,

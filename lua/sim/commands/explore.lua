@@ -175,7 +175,7 @@ local function add_challenge(totals, opts, range, plan, shown)
     return
   end
   local failing = description.vary(graded.opts, { seed = failed.seed })
-  if graded.faulty and graded.faulty.passes == false then
+  if graded.shown == graded.faulty then
     failing = graded.faulty_opts
   end
   local can_repeat = not is_real_time(opts) and failed[verdicts.KEY].kind ~= "over the limits"

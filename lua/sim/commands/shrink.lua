@@ -55,7 +55,8 @@ local function print_verdict(opts)
   local _ <close> = run.world
   run = results.for_challenge(follow_up.of(run), opts.challenge)
   local account, page = accounts.of(run), pages.plain(terminal.style(opts))
-  page:paragraph(account.valid == false and "This run has too little evidence to shrink."
+  page:paragraph(accounts.misses_limits(account) and "A missed limit cannot be shrunk."
+    or account.valid == false and "This run has too little evidence to shrink."
     or "This run does not fail: there is nothing to shrink.")
   result.add(page, account, { form = result.form(page, "signed"), depth = "essential",
     step = next_step.of("report", run.opts, { challenge = opts.challenge }) })

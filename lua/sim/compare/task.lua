@@ -4,11 +4,13 @@
 local account_figures = require "sim.show.account.figures"
 local challenges = require "sim.options.challenges"
 local decide = require "sim.verdict.decide"
+local description = require "sim.options.description"
 local doubts = require "sim.challenge.doubts"
 local extension = require "sim.base.extension"
 local fidelity = require "sim.diagnosis.fidelity"
 local finding = require "sim.verdict.finding"
 local follow_up = require "sim.run.follow_up"
+local idle_topology = require "sim.options.idle_topology"
 local json = require "hearsay.json"
 local keys = require "sim.store.keys"
 local lists = require "sim.base.lists"
@@ -33,12 +35,13 @@ end
 
 -- Whether a run's only problem is that some values did not reach every node.
 ---@param run sim.Run
+---@param decision sim.Decision
 ---@return boolean
-local function has_only_misses(run)
-  return run.spread ~= nil and not lists.find(run.decision.findings, function(found)
+local function has_only_misses(run, decision)
+  return run.spread ~= nil and not lists.find(decision.findings, function(found)
     return not (finding.refutes_history(found) or found.code == "too little"
       or found.evidence.effects or found.code == "diverged"
-      or run.decision.policy[found.code] == "DOUBT")
+      or decision.policy[found.code] == "DOUBT")
   end)
 end
 
@@ -54,6 +57,16 @@ local function few_served(run, task)
   return has_its_faults and doubts.few_served(task, doubts.count_served(run)) or nil
 end
 
+-- Returns the command that repeats a run. Among several programs, one may choose its own graph, and
+-- `test` refuses --topology for that program.
+---@param run sim.Run
+---@return string
+local function command_of(run)
+  return idle_topology(run.opts)
+    and run_results.command(run, description.vary(run.opts, { topology = false }), run.decision)
+    or run.command
+end
+
 ---@type sim.Task
 return {
   ---@param run sim.Run
@@ -65,10 +78,9 @@ return {
     local notes = lists.append(fidelity.warnings(run), own_topology.notes(run))
     run = run_results.for_challenge(follow_up.of(run),
       not asked.has_own_limits and asked.challenge or nil)
-    local results, task, decision = run.results, challenges.tasks[asked.challenge], run.decision
-    if task and not asked.must_converge then
-      decision = decide(run.findings, policy.of(run, "challenge"))
-    end
+    local results, task = run.results, challenges.tasks[asked.challenge]
+    local decision = decide(run.findings,
+      policy.of(run, "ranked", task and not asked.must_converge and "compared" or nil))
     local verdict, figures = verdicts.plain(verdicts.of(run, decision)), keys.figures(run, decision)
     if task and decision.valid == true then
       figures.defect = figures.defect or few_served(run, task)
@@ -87,10 +99,10 @@ return {
       unused_topology = own_topology.warning(run),
       policy = run.spread and run.spread.policy,
       notes = lists.append(notes, mistakes_of(run)),
-      has_only_misses = has_only_misses(run) or verdict.mark == "VALID",
-      failure = verdict.mark == "INVALID" and { seed = run.opts.seed, command = run.command,
-        text = verdict.headline, faults = json.array(reach.kinds(run)) }
-        or nil,
+      has_only_misses = has_only_misses(run, decision) or verdict.mark == "VALID",
+      failure = verdict.mark == "INVALID" and { seed = run.opts.seed,
+        command = command_of(run), text = verdict.headline,
+        faults = json.array(reach.kinds(run)) } or nil,
     }
   end,
 }

@@ -331,7 +331,7 @@ end
 function plan.amendments(self, opts)
   local amendments = {}
   if not self.fixed.converge then
-    table.insert(amendments, self.is_challenge and "challenge" or "compared")
+    table.insert(amendments, "compared")
   end
   if self.adds_latency and opts.latency > 0 then
     table.insert(amendments, "latency")

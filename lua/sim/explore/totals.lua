@@ -272,14 +272,9 @@ function totals.add_grade(self, graded)
     table.insert(self.tried["checks-off"], { name = "the limits of " .. graded.task.name,
       why = "your options change its conditions" })
   end
-  if graded.faulty and graded.faulty.account.valid == false then
-    shown = assert(graded.faulty)
-  end
   if shown.passes == false then
-    local account = accounts.new(verdict.mark, verdict.kind, verdict.headline) -- a missed limit
-    if shown.account.valid == false then
-      account, verdict = shown.account, verdicts.plain(verdicts.of_account(shown.account))
-    end
+    local account = shown.account
+    verdict = verdicts.plain(verdicts.of_account(account))
     table.insert(self.failures, { seed = shown.seed, style = "challenge", command = shown.command,
       words = shown.words, account = account, verdict = verdicts.line(verdict),
       [verdicts.KEY] = verdict })

@@ -63,6 +63,7 @@ local sources = require "sim.nemesis.sources"
 ---@field adversary string[]
 ---@field fault_scale number
 ---@field strict boolean
+---@field no_strict boolean
 ---@field recovery number? seconds
 ---@field may_refuse boolean
 ---@field outlast_timers boolean
@@ -157,6 +158,9 @@ function description.new(values, given)
   -- Setting the option itself keeps it in the printed command, and in a run without that fault.
   if not fields.disk and restarts_scripts(fields) then
     fields.disk, values.disk, given.disk = true, true, true
+  end
+  if fields.no_strict then
+    fields.strict, values.strict, given.strict = false, nil, nil
   end
   local clients = fields.concurrency
   fields.concurrency = clients.count * (clients.per_node and #fields.client_nodes or 1)

@@ -105,6 +105,7 @@ local RULES = {
   ["node-count"] = function(run, command) return run.live and node_ids(run, command) end,
   native = build_target, wasm = build_target,
   contention = random_load,
+  strict = function(run) return run.no_strict and "--no-strict takes precedence" or nil end,
   ["fast-start"] = function(run)
     return not run.engine.server and "it applies only to real servers" or nil
   end,

@@ -32,7 +32,8 @@ local TYPES, TYPES_BESIDE_SAVES = 8, 4 -- rows of message types that fit on the 
 ---@param account sim.Account
 ---@return boolean
 local function only_misses_limits(account)
-  return account.kind == "over the limits" and account.valid == true and account.figures[1] ~= nil
+  return accounts.misses_limits(account) and account.checker_valid == true
+    and account.figures[1] ~= nil
 end
 
 --- Returns the heading of the page, and the text below it.
@@ -43,7 +44,8 @@ function overview.verdict(account)
   if not only_misses_limits(account) then
     local word, text = accounts.words(account)
     return word:sub(1, 1) .. word:sub(2):lower(),
-      account.is_qualified and "Valid " .. account.headline or text
+      account.is_qualified and "Valid " .. account.headline
+        or table.concat({ text, account.overlooked }, ". ")
   end
   local sentences = lists.map(account.figures, function(figure)
     local subject = figure.key == "servers" and "The nodes sent %s messages per operation"

@@ -186,7 +186,7 @@ local function check(run, checked)
   })
 end
 
--- Adds the findings that rest on the others. They keep the validity of a run as it is.
+-- Adds the findings that rest on the others. They keep `valid?` as it is.
 local function conclude(run, details)
   run.findings = detect_timing(run, details.detected, details.figures)
   run.decision = decide(run.findings, policy.of(run))
@@ -239,7 +239,7 @@ function results.build(run, checked)
   built.fingerprint = not run.interrupted and run.fingerprint or nil
   -- Users' programs and workloads read these two from the run.
   local defects = lists.map(run.decision.findings, function(found) return found.evidence.defect end)
-  built["valid?"], built.defects = run.decision.valid, defects[1] and defects or nil
+  built["valid?"], built.defects = run.decision.checker_valid, defects[1] and defects or nil
   details.figures, details.detected = figures_of(built), run.findings
   conclude(run, details)
   return built, details

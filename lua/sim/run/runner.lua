@@ -345,7 +345,8 @@ function runner.run(opts, how)
     why_failed(recovery.run, run, "judged")
     record = judge(run)
   end
-  if run.has_whole_probes and record.decision.valid ~= false and not record.interrupted then
+  if run.has_whole_probes and record.decision.checker_valid ~= false
+    and not record.interrupted then
     record = judge_probes(run, record)
   end
   record.overwrites = overwrites.blame(cluster.overwrites, record, witness.operations)

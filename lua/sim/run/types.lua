@@ -158,6 +158,7 @@
 ---@field unanswered sim.Unanswered[]? the handlers that never replied
 ---@field mute_nodes sim.MuteNodes[]? the nodes at which a handler never replied to a client
 ---@field late_replies sim.LateReplies[]? the calls whose replies came after their time-outs
+---@field logged_problems sim.LoggedProblem[]? the problems in the logs of a run of Maelstrom
 ---@field ignored_cas sim.IgnoredCas[]? the writes that were acknowledged after a failed cas
 ---@field story sim.Event[]? the timeline that explains a failure
 ---@field store string? the folder in which the run is stored

@@ -57,6 +57,9 @@ end
 ---@return boolean
 function next_step.is_worth_a_look(run)
   local mark = run.decision.mark
+  if finding.first({ run.decision.cause }, "over the limits") then -- the figures explain it
+    return false
+  end
   return mark == "INVALID" or mark == "DEFECT"
     or mark == "DOUBT" and finding.with(run.findings or {}, "survived exit") ~= nil
 end

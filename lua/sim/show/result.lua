@@ -118,6 +118,7 @@ local function verdict_lines(page, account, view)
   local is_cut, indent = false, view.form == "aligned" and WORD or 0
   local lines = page:lines_of(function(part)
     is_cut = not view.omits_verdict and result.add_verdict(part, account, view)
+    part:paragraph(account.overlooked or "", { lead = (" "):rep(indent), indent = indent })
     if not (view.shows_limits and accounts.find(account, "missed limit")) then
       part:paragraph(account.standing or "", { lead = (" "):rep(indent), indent = indent })
     end
@@ -136,6 +137,7 @@ end
 local function parts_above(page, account, view)
   local missed = accounts.find(account, "missed limit")
   local do_figures_matter = view.needs_figures or account.valid == true
+    or accounts.misses_limits(account)
   local low_rank = view.verbose_option and RANKS.detail or RANKS.evidence
   local parts = { { lines = view.figures or {}, name = missed and "the missed limits" or "figures",
     rank = do_figures_matter and RANKS.figures or low_rank } }

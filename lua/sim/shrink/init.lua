@@ -150,25 +150,17 @@ local function story_of(trials, needs_reloads)
   return story.build(trials.run, false)
 end
 
--- Runs the initial scenario, and returns whether it fails. It adds --strict if the bug is a defect,
--- which fails a command only with that option.
+-- Runs the initial scenario, and returns whether it fails. It adds --strict if the bug is a defect.
+-- A broken invariant then ends the run, and the printed command names the same cause.
 local function begin(trials, opts)
   if not trials:try({ opts = opts }) then
     return false
-  elseif trials.run.decision.mark == "INVALID" and trials.run.decision.cause == trials.bug then
+  elseif trials.run.decision.checker_valid == false and trials.run.decision.cause == trials.bug then
     return true
   end
   trials.bug = nil
   trials:try({ opts = description.vary(opts, { strict = true }) })
   return true
-end
-
--- In the shrunk run, Maelstrom's checker may overlook the lost data, so that the printed command
--- would pass. In that case this adds --strict, which makes the command fail again.
-local function keep_failing(trials)
-  if trials.run.decision.mark == "DEFECT" then
-    trials:try(scenario.with_options(trials.best, { strict = true }))
-  end
 end
 
 -- Adds --operations to a generated load, so that the printed command passes once the bug is fixed.
@@ -217,7 +209,6 @@ function shrinker.run(opts, limits, shown)
   end
   local events, parting, needs_reloads, challenge
   if trials.run then
-    failure.catch(keep_failing, trials) -- the time may be up
     needs_reloads = not fails_without_reloads(trials)
     trials.run = followed_up(trials.run)
     events, parting = story_of(trials, needs_reloads)

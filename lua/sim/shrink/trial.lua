@@ -17,8 +17,8 @@ local trial = {}
 -- Starting a node costs about as much as this many messages.
 local START, START_OF_SERVER = 60, 400
 
---- Returns the finding that makes a run fail, or nil. It judges as --strict does, so a defect that
---- Maelstrom accepts is a failure too.
+--- Returns the finding that makes a run fail, or nil. It judges as --strict does, so a script error
+--- comes before the wrong history that it causes.
 ---@param run sim.Run
 ---@param needs_success boolean whether the run also fails if some kind of operation never succeeds,
 ---   or if failed operations leave the checker without a conclusion

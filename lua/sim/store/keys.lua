@@ -12,7 +12,7 @@ local verdicts = require "sim.show.verdict"
 local keys = {}
 
 -- Returns the problems to list under `exceptions` in results.json. An error that a script raised is
--- listed only if it makes the run fail.
+-- listed only if it makes `valid?` false.
 ---@param run sim.Run
 ---@return sim.Problem[]
 local function exceptions_of(run)
@@ -71,7 +71,10 @@ end
 ---@param stored table
 ---@return sim.Mark? # nil if the results have no verdict
 function keys.mark(stored)
-  if stored.defects and stored["valid?"] ~= false and not stored["cannot-judge"] then
+  local record = stored[verdicts.KEY]
+  if type(record) == "table" and lists.contains(marks.all, record.mark) then
+    return record.mark
+  elseif stored.defects and stored["valid?"] ~= false and not stored["cannot-judge"] then
     return "DEFECT"
   elseif stored.doubt and stored["valid?"] == true then
     return "DOUBT"

@@ -37,8 +37,8 @@ local function describe(listed, meta, built)
   listed.verdict, listed.script = keys.mark(built), text_of(meta.script)
   migration.results(built, meta)
   listed.text = text_of(built[verdicts.KEY].headline) or ""
-  if built["valid?"] == true and listed.verdict ~= "VALID" then -- "in Maelstrom, but .."
-    listed.text = "Valid " .. listed.text
+  if built["valid?"] == true and (listed.verdict == "DEFECT" or listed.verdict == "DOUBT") then
+    listed.text = "Valid " .. listed.text -- "in Maelstrom, but .."
   end
   local has_figures, figures = pcall(results.figures, built)
   listed.figures = has_figures and not figures.is_empty and figures or nil

@@ -184,7 +184,8 @@ function lone_history.open(path, given)
     end_us = math.max(end_us, op.complete_us or op.invoke_us)
   end
   opts.nodes, opts.time_limit = nodes_of(history), end_us / 1e6
-  opts.strict = given.strict ~= nil
+  opts.no_strict = given["no-strict"] ~= nil
+  opts.strict = given.strict ~= nil and not opts.no_strict
   local none = { sent = 0, received = 0 }
   local run = { opts = opts, workload = name, script = path, history = history, faults = {},
     problems = json.array(), warnings = json.array(), counts = { clients = none, servers = none },

@@ -51,6 +51,7 @@
 ---| "empty register"
 ---| "few answers"
 ---| "over the limits"
+---| "logged problem"
 ---| "defects failed"
 
 --- The class of a finding. A "gap" means that the run has too little evidence for a verdict.
@@ -69,13 +70,14 @@
 ---| "stall" # a node makes no progress, which explains the time-outs of its clients
 ---| "survived exit" # a program exited unexpectedly, and the run continued
 ---| "failed operations" # the finding depends on operations that did not succeed
+---| "measured" # the finding depends on figures, which a simulator limit may distort
 ---| "costly" # a run that fails with this finding takes so long that one seed is enough
 
 ---@class (exact) sim.CodeEntry
 ---@field code sim.Code
 ---@field class sim.Class
----@field mark sim.Mark|"SAME" the mark that the finding gives a run under Maelstrom's policy
----@field except table<sim.PolicyName|sim.Amendment, sim.Mark|"SAME">? the marks that other policies
+---@field mark sim.Ruling the mark that the finding gives a run under Maelstrom's policy
+---@field except table<sim.PolicyName|sim.Amendment, sim.Ruling>? the marks that other policies
 ---   and amendments give it; see sim.verdict.policy
 ---@field traits sim.FindingTrait[]?
 ---@field meaning string the description of the code in the manual
@@ -88,8 +90,8 @@ return {
     meaning = "Ctrl-C or a deadline ended the run" },
   { code = "cannot judge", class = "limit", mark = "UNKNOWN",
     meaning = "a simulator limit; it counts only if it explains a failure" },
-  { code = "broken fact", class = "violation", mark = "DEFECT",
-    except = { hearsay = "INVALID", strict = "INVALID", latency = "DEFECT" },
+  { code = "broken fact", class = "violation", mark = "OVERLOOKED",
+    except = { hearsay = "INVALID", strict = "INVALID", latency = "DEFECT", lenient = "DEFECT" },
     meaning = "a node broke an invariant that the program states" },
   { code = "endless loop", class = "crash", mark = "INVALID",
     except = { latency = "DEFECT" },
@@ -110,8 +112,8 @@ return {
   { code = "no answer", class = "hang", mark = "INVALID",
     except = { latency = "UNKNOWN" },
     meaning = "a node did not answer at its start" },
-  { code = "script error", class = "crash", mark = "DEFECT",
-    except = { strict = "INVALID", latency = "DEFECT" },
+  { code = "script error", class = "crash", mark = "OVERLOOKED",
+    except = { strict = "INVALID", latency = "DEFECT", lenient = "DEFECT" },
     meaning = "a node logged an uncaught error; a server's log does not count" },
   { code = "slow reply", class = "hang", mark = "SAME",
     except = { slowed = "DOUBT", latency = "VALID" },
@@ -130,8 +132,8 @@ return {
     traits = { "wrong result", "lacks data" },
     except = { latency = "DEFECT" },
     meaning = "the checker refutes the history" },
-  { code = "defect", class = "violation", mark = "DEFECT", traits = { "wrong result" },
-    except = { hearsay = "INVALID", strict = "INVALID", refuted = "INVALID", latency = "DEFECT" },
+  { code = "defect", class = "violation", mark = "OVERLOOKED", traits = { "wrong result" },
+    except = { hearsay = "INVALID", strict = "INVALID", latency = "DEFECT", lenient = "DEFECT" },
     meaning = "the run proves a bug that the checker overlooks" },
   { code = "inconclusive", class = "gap", mark = "INVALID", traits = { "failed operations" },
     except = { hearsay = "UNKNOWN", search = "UNKNOWN" },
@@ -141,7 +143,7 @@ return {
     meaning = "fewer operations succeeded than `--availability` asks for" },
   { code = "diverged", class = "violation", mark = "INVALID",
     traits = { "lacks data", "difference" },
-    except = { challenge = "DOUBT", compared = "DOUBT", latency = "DOUBT" },
+    except = { compared = "DOUBT", latency = "DOUBT" },
     meaning = "the nodes differ under `--converge`" },
   { code = "no success", class = "gap", mark = "INVALID", traits = { "failed operations" },
     except = { hearsay = "UNKNOWN", jepsen = "VALID", search = "UNKNOWN" },
@@ -169,7 +171,6 @@ return {
   { code = "census failed", class = "gap", mark = "DOUBT", traits = { "incident" },
     meaning = "the `measure` of your workload's census raised an error" },
   { code = "other program", class = "gap", mark = "DOUBT", traits = { "incident" },
-    except = { challenge = "UNKNOWN" },
     meaning = "only in a stored run: a parameter ran another program in place of your script" },
   { code = "different graphs", class = "violation", mark = "DOUBT", traits = { "incident" },
     meaning = "two nodes disagree on a link of the script's graph" },
@@ -216,9 +217,11 @@ return {
   { code = "few answers", class = "gap", mark = "DOUBT",
     except = { search = "VALID" },
     meaning = "under faults, fewer than 10 of 200 or more planned operations were answered" },
-  { code = "over the limits", class = "violation", mark = "DOUBT",
-    except = { hopeless = "INVALID" },
-    meaning = "the run misses a limit of `--challenge`, so it does not pass that challenge" },
+  { code = "over the limits", class = "violation", mark = "OVERLOOKED", traits = { "measured" },
+    except = { hopeless = "INVALID", ranked = "DOUBT", lenient = "DOUBT" },
+    meaning = "the run misses a limit of `--challenge`" },
+  { code = "logged problem", class = "crash", mark = "DOUBT",
+    meaning = "the logs of a run of Maelstrom show a problem, such as a node's crash" },
   { code = "defects failed", class = "gap", mark = "VALID",
     meaning = "your workload's `defects` raised an error; a warning quotes it" },
 }

@@ -7,14 +7,17 @@ local lists = require "sim.base.lists"
 ---@class (exact) sim.Decision
 ---@field mark sim.Mark
 ---@field valid sim.Validity
+---@field checker_valid sim.Validity the validity without the findings that the checker overlooks,
+---   which the results have under `valid?`
+---@field is_overlooked boolean true if the run fails only because of such findings
 ---@field cause sim.Finding? the first finding that gives the run its mark; nil if the mark is VALID
 ---@field findings sim.Finding[] the findings that were considered, in order of precedence
 ---@field policy sim.Policy
 
--- The first of these marks that any finding has decides the run. A proven defect comes before
+-- The first of these rulings that any finding has decides the run. A proven defect comes before
 -- UNKNOWN, since it is more informative than a lack of evidence.
----@type sim.Mark[]
-local PRECEDENCE = { "INVALID", "DEFECT", "UNKNOWN", "DOUBT" }
+---@type sim.Ruling[]
+local PRECEDENCE = { "INVALID", "OVERLOOKED", "DEFECT", "UNKNOWN", "DOUBT" }
 
 ---@param limit sim.Finding
 ---@param found sim.Finding
@@ -37,13 +40,15 @@ end
 ---@return sim.Finding?
 local function obstacle_in(findings, policy)
   local limits = finding.all(findings, "cannot judge")
-  for _, found in ipairs(findings) do
-    if policy[found.code] == "INVALID" and found.class ~= "violation" and found.class ~= "gap" then
-      return lists.find(limits, function(limit) return excuses(limit, found) end)
+  for _, ruling in ipairs({ "INVALID", "OVERLOOKED" }) do
+    for _, found in ipairs(findings) do
+      if policy[found.code] == ruling and found.class ~= "violation" and found.class ~= "gap" then
+        return lists.find(limits, function(limit) return excuses(limit, found) end)
+      end
     end
   end
   local is_failing = lists.find(findings, function(found)
-    return policy[found.code] == "INVALID" or policy[found.code] == "DEFECT"
+    return lists.contains({ "INVALID", "OVERLOOKED", "DEFECT" }, policy[found.code])
   end)
   return is_failing
     and lists.find(limits, function(limit) return limit.evidence.excuses == "all" end)
@@ -64,7 +69,8 @@ local function counted(findings, policy)
   local obstacle = obstacle_in(findings, policy)
   return lists.filter(findings, function(found)
     if obstacle then
-      return found == obstacle or found.class == "violation" and obstacle.evidence.excuses ~= "all"
+      local is_proof = found.class == "violation" and not finding.has(found, "measured")
+      return found == obstacle or is_proof and obstacle.evidence.excuses ~= "all"
     end
     return found.class ~= "limit"
   end)
@@ -95,17 +101,20 @@ end
 ---@return sim.Decision
 return function(findings, policy)
   findings, policy = with_explanation(counted(finding.sorted(findings), policy), policy)
-  local first = {} ---@type table<sim.Mark, sim.Finding>
+  local first = {} ---@type table<sim.Ruling, sim.Finding>
   for _, found in ipairs(findings) do
     first[policy[found.code]] = first[policy[found.code]] or found
   end
-  local valid = true ---@type sim.Validity
+  local checker_valid = true ---@type sim.Validity
   if first["INVALID"] then
-    valid = false
+    checker_valid = false
   elseif first["UNKNOWN"] then
-    valid = "unknown"
+    checker_valid = "unknown"
   end
-  local mark = lists.find(PRECEDENCE, function(of) return first[of] end)
-  return frozen.verdict({ mark = mark or "VALID", valid = valid, cause = first[mark],
+  local ruling = lists.find(PRECEDENCE, function(of) return first[of] end)
+  local is_overlooked = ruling == "OVERLOOKED"
+  return frozen.verdict({ mark = is_overlooked and "INVALID" or ruling or "VALID",
+    valid = not is_overlooked and checker_valid, checker_valid = checker_valid,
+    is_overlooked = is_overlooked, cause = first[ruling],
     findings = findings, policy = policy })
 end

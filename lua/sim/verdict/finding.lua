@@ -18,6 +18,7 @@ local lists = require "sim.base.lists"
 ---@field exit sim.Exit?
 ---@field group string? the kind of warning that lists `exit`: "restarts", "exits" or "crashes"
 ---@field defect sim.Defect?
+---@field logged sim.LoggedProblem[]? the problems in the logs of a run of Maelstrom
 ---@field result table? the result of a checker
 ---@field symptoms string[]? the kinds of errors in the checker's result
 ---@field effects sim.Finding[]? the findings that this finding explains, because they disappear if
@@ -97,13 +98,6 @@ end
 ---@return sim.Finding?
 function finding.with(findings, trait)
   return lists.find(findings, function(found) return finding.has(found, trait) end)
-end
-
---- Returns whether a finding proves a bug that Maelstrom overlooks.
----@param found sim.Finding
----@return boolean
-function finding.is_defect(found)
-  return RECORDS[found.code].mark == "DEFECT"
 end
 
 --- Returns findings in order of precedence.

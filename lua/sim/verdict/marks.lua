@@ -1,7 +1,8 @@
 --- The marks of a verdict, and what each one means for the exit status.
 
---- DEFECT and DOUBT are both shown as "!", and do not change the exit status. DEFECT means that the
---- run proves a bug, and DOUBT that there is a reason to doubt its verdict.
+--- DEFECT and DOUBT are both shown as "!", and do not change the exit status. DOUBT means that
+--- there is a reason to doubt the verdict. DEFECT means that the run proves a bug which does not
+--- count, as with --no-strict.
 ---@alias sim.Mark "VALID"|"DOUBT"|"DEFECT"|"UNKNOWN"|"INVALID"
 
 ---@alias sim.Validity true|false|"unknown" whether a run is valid, which decides the exit status

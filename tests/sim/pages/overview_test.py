@@ -17,7 +17,7 @@ class OverviewTest(DiagramCase):
     def test_passing_and_failing_runs_show_everything_in_the_same_place(self):
         places = []
         for name, title in (("calm", "✔ Valid"), ("partitioned", "✔ Valid"),
-                            ("ring", "! Correct, but too slow for 3e"), ("disconnected", "✘ Invalid")):
+                            ("ring", "✘ Correct, but too slow for 3e"), ("disconnected", "✘ Invalid")):
             with self.subTest(name):
                 b = self.open(name, WIDTH, HEIGHT)
                 self.assertEqual(title, self.text("h1"))

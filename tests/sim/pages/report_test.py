@@ -34,7 +34,7 @@ class ReportTest(RunCase):
 
     def test_a_defect_has_its_mark_and_its_evidence(self):
         self.open("defect")
-        self.assertEqual("! Warning", self.text("main h1"))
+        self.assertEqual("✘ Invalid", self.text("main h1"))
         self.assertIn("n1 lacks", self.text(".verdict"))
         self.assertEqual("What went wrong", self.text("#anomalies h2"))
 

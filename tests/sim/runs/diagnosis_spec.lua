@@ -139,7 +139,7 @@ describe("a reply that does not fit its request", function()
 
   it("is quoted, and heads a verdict that the checker cannot give", function()
     local text = answering("if op[1] == 'r' then op[1], op[3] = 'append', json.array() end")
-    assert.matches("^UNKNOWN: %d+ replies do not fit their requests", text)
+    assert.matches("^INVALID: %d+ replies do not fit their requests", text)
     assert.matches('the read %["r",%d+,null%] came back as %["append",%d+,%[%]%]', text)
     assert.not_matches("0x", text)
   end)
@@ -168,7 +168,7 @@ describe("registers", function()
   for _, model in ipairs({ "strict-serializable", "read-committed" }) do
     it("that drop acknowledged writes have a defect under " .. model, function()
       local options = "--node-count 1 --max-txn-length 1 --consistency-models " .. model
-      assert.matches("^VALID.*defect: %d+ acknowledged writes are missing.*Dropped writes: ",
+      assert.matches("^INVALID: %d+ acknowledged writes are missing.*Dropped writes: ",
         running("if op[1] == 'w' then db[op[2]] = db[op[2]] or op[3]" .. READ, options))
       assert.not_matches("Dropped", running(RIGHT, options))
     end)
@@ -182,7 +182,7 @@ describe("registers", function()
   it("whose transactions interleave their writes have a defect", function()
     local options = "--node-count 1 --concurrency 10 --key-count 1 --max-txn-length 20 "
       .. "--max-writes-per-key 1000000 --consistency-models read-uncommitted"
-    assert.matches("^VALID.*defect.*Interleaved writes: ",
+    assert.matches("^INVALID: %d+ transactions.*Interleaved writes: ",
       running(RIGHT .. "node.sleep(0.005)", options))
     assert.not_matches("Interleaved", running(RIGHT, options))
   end)
@@ -207,6 +207,6 @@ describe("an unknown verdict", function()
       end)
     ]], "--node-count 1 --time-limit 2 --rate 50")
     assert.equal("unknown", run.results["valid?"])
-    assert.matches("^UNKNOWN: %d+ messages never polled%. That is wrong", bench.verdict(run))
+    assert.matches("^INVALID: %d+ messages never polled$", bench.verdict(run))
   end)
 end)

@@ -60,9 +60,10 @@ describe("a transaction that does not see its own write", function()
     return json.decode(ran.out), ran.status
   end
 
-  it("is a defect that keeps Maelstrom's verdict", function()
+  it("is a defect, which keeps Maelstrom's results", function()
     local results, status = test("buffers")
-    assert.same({ 0, "DEFECT" }, { status, results["verdict-record"].mark })
+    assert.same({ 1, "defect", true },
+      { status, results["verdict-record"].kind, results["valid?"] })
     assert.matches("do not see their own write", results["verdict-record"].headline)
   end)
 

@@ -22,6 +22,8 @@ local wordings = require "sim.show.account.wordings"
 ---@field root sim.RootCause? the mistake in the script with which the headline begins
 ---@field loss sim.LossFate? the fate of the first lost value, once an item has its timeline
 
+local FAILING = { "INVALID", "OVERLOOKED" }
+
 -- Returns a row with the phrase of a finding that would otherwise appear nowhere. A gap in the
 -- evidence needs no row: if it mattered for the verdict, the headline would name it.
 ---@param found sim.Finding
@@ -33,7 +35,7 @@ local function phrase_as_item(found, judged)
     return {}
   end
   return { { rows = { items_of.row((found.code:gsub("^%l", string.upper)),
-    judged.decision.policy[found.code] == "INVALID" and "error" or "warning",
+    lists.contains(FAILING, judged.decision.policy[found.code]) and "error" or "warning",
     headline.phrase(found, judged.run), { kind = found.code }) } } }
 end
 

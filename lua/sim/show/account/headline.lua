@@ -186,21 +186,40 @@ local function with_caveats(text, draft)
   return caveats[1] and text .. "; " .. name(draft, caveats, "; ") or text
 end
 
+---@param named sim.Finding[]
+---@param cause sim.Finding
+---@return sim.Finding[]
+local function with_cause(named, cause)
+  return lists.contains(named, cause) and named or { cause, table.unpack(named) }
+end
+
+-- Names the bugs that the checker overlooks.
+---@param draft sim.Draft
+---@return string
+local function defects(draft)
+  local decision = draft.decision
+  local named = defects_in(finding.unexplained(decision.findings))
+  return with_caveats(name(draft, with_cause(named, assert(decision.cause))), draft)
+end
+
+-- Names the doubts about a run, beginning with `first`.
+---@param draft sim.Draft
+---@param first sim.Finding
+---@return string
+local function doubts(draft, first)
+  local findings = finding.unexplained(draft.decision.findings)
+  local named = lists.append(stalls_in(findings), in_part(findings, "doubt"))
+  return name(draft, with_cause(named, first), ", and ")
+end
+
 ---@param draft sim.Draft
 ---@return string?
 local function reservation_of(draft)
   local decision = draft.decision
-  if decision.mark ~= "DEFECT" and decision.mark ~= "DOUBT" then
-    return nil
+  if decision.mark == "DEFECT" then
+    return defects(draft)
   end
-  local findings, cause = finding.unexplained(decision.findings), assert(decision.cause)
-  local named = decision.mark == "DEFECT" and defects_in(findings)
-    or lists.append(stalls_in(findings), in_part(findings, "doubt"))
-  if not lists.contains(named, cause) then
-    table.insert(named, 1, cause)
-  end
-  return decision.mark == "DEFECT" and with_caveats(name(draft, named), draft)
-    or name(draft, named, ", and ")
+  return decision.mark == "DOUBT" and doubts(draft, assert(decision.cause)) or nil
 end
 
 --- Says why a run has the mark "!". Returns nil if the run has another mark.
@@ -221,7 +240,8 @@ function headline.standing(run, decision)
   if not run.challenge or run.details.figures.is_empty then
     return nil
   elseif missed then
-    return not headline.reservation(run, decision) and headline.phrase(missed, run) or nil
+    local is_named = decision.is_overlooked or headline.reservation(run, decision)
+    return not is_named and headline.phrase(missed, run) or nil
   end
   if not challenges.is_plain(run.opts) then
     return ("%s's limits do not apply to a run with faults"):format(run.challenge)
@@ -230,6 +250,42 @@ function headline.standing(run, decision)
   end
   return ("within the limits of %s%s"):format(run.challenge,
     own_topology.warning(run) and ", but without using --topology " .. run.opts.topology or "")
+end
+
+--- Says that the checker overlooks the reason why a run fails. Returns nil for any other run.
+---@param run sim.Run
+---@param decision sim.Decision
+---@return string?
+function headline.overlooked(run, decision)
+  if not decision.is_overlooked then
+    return nil
+  end
+  local checker = checker_of(run):gsub("^%l", string.upper)
+  if decision.checker_valid == "unknown" then
+    return checker .. " gives no verdict on this run."
+  end
+  return ("%s %s, and would say valid."):format(checker,
+    finding.first({ decision.cause }, "over the limits") and "has no limits" or "overlooks this")
+end
+
+-- Returns the headline of a run that fails although the checker accepts it. A doubt is named before
+-- a missed limit, since it may be the reason for the figures.
+---@param draft sim.Draft
+---@return string text
+---@return string? short
+local function overlooked(draft)
+  local decision = draft.decision
+  local missed = finding.first(decision.findings, "over the limits")
+  if not missed then
+    return defects(draft)
+  end
+  local doubt = lists.find(decision.findings, function(found)
+    return decision.policy[found.code] == "DOUBT"
+  end)
+  local reason = missed ~= decision.cause and defects(draft) or doubt and doubts(draft, doubt)
+  local before = reason and reason .. "; " or ""
+  draft.named[missed] = true
+  return before .. timing.limits(missed), before .. timing.brief_limits(missed)
 end
 
 -- Returns the headline of a run with the mark "!".
@@ -254,6 +310,8 @@ local function write(draft)
   local run, decision = draft.run, draft.decision
   if decision.mark == "VALID" then
     return good(run, decision)
+  elseif decision.is_overlooked then
+    return overlooked(draft)
   elseif decision.mark == "INVALID" then
     return with_caveats(invalid(draft), draft)
   elseif decision.mark == "UNKNOWN" then

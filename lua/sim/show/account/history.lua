@@ -66,7 +66,7 @@ end
 -- as it does if a simulator limit may have caused it.
 ---@param found sim.Finding
 ---@param decision sim.Decision
----@return sim.Mark|"SAME"|nil
+---@return sim.Ruling?
 local function mark_of(found, decision)
   return lists.contains(decision.findings, found) and decision.policy[found.code] or nil
 end

@@ -23,11 +23,13 @@ local sources = require "sim.nemesis.sources"
 ---@class sim.Account
 ---@field mark sim.Mark
 ---@field valid sim.Validity
+---@field checker_valid sim.Validity the validity without the findings that the checker overlooks
 ---@field kind string a code for the reason; lua/docs/results.md lists them
 ---@field headline string the reason, in one line
 ---@field short_headline string? the headline for a screen whose table shows the missed limits
 ---@field defect_headline string? the headline for a terminal, if the run is valid but has a defect.
 ---   It begins with the defect
+---@field overlooked string? a sentence that says so if the checker overlooks why the run fails
 ---@field is_qualified boolean? true if the headline continues the word VALID, as in "VALID in
 ---   Maelstrom, but too slow"
 ---@field reservation string? the reason for the mark "!"
@@ -56,6 +58,7 @@ local function build(run, decision)
   local headline = headlines.of(run, decision)
   local items = build_items(run, decision, headline)
   return { mark = decision.mark, valid = decision.valid, policy = run.policy,
+    checker_valid = decision.checker_valid, overlooked = headlines.overlooked(run, decision),
     kind = cause and cause.code or "valid",
     headline = headline.text, short_headline = headline.short,
     defect_headline = headline.defect,
@@ -93,6 +96,7 @@ end
 ---@return sim.Account
 function accounts.new(mark, kind, headline)
   return { mark = mark, valid = marks.validity(mark), kind = kind, headline = headline,
+    checker_valid = marks.validity(mark),
     figures = json.array(), items = json.array(), faults = json.array(),
     ["checks-off"] = json.array() }
 end
@@ -168,6 +172,13 @@ function accounts.plain(account)
   return copy_of(account, { items = lists.map(account.items, function(item)
     return copy_of(item, { rows = lists.map(item.rows, without_case) })
   end) })
+end
+
+--- Returns whether a run is correct as far as it was judged, but misses a limit of its challenge.
+---@param account sim.Account
+---@return boolean
+function accounts.misses_limits(account)
+  return account.kind == "over the limits" and account.checker_valid ~= false
 end
 
 --- Returns the first item with a topic, or nil.

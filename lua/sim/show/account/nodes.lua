@@ -98,4 +98,14 @@ function nodes.mostly_fails(found, judged)
       { case = witness.case(op) }) } } }
 end
 
+--- Returns an item for each problem that Maelstrom's logs show.
+---@type sim.Items
+function nodes.logged(found)
+  return lists.map(found.evidence.logged, function(problem)
+    local item = items_of.new("problem", "", problem.text)
+    item.lines = problem.excerpt
+    return item
+  end)
+end
+
 return nodes

@@ -67,8 +67,8 @@ local lists = require "sim.base.lists"
 ---@field role sim.ItemRole
 ---@field explains sim.Topic[]? the topics that add nothing once this topic is shown. A screen that
 ---   is short of rows leaves them out, but pipes and the report keep them
----@field after_pass "warning"|"hint"|nil how `challenge` treats a warning of this topic in a run
----   that passes. A "warning" gives the challenge the mark "!", and a "hint" is only printed
+---@field after_pass "warning"|"hint"|nil how `challenge` prints this topic after a run that
+---   passes. A "warning" is listed with the run's doubt if it has one, and otherwise like a "hint"
 ---@field follows_story boolean? true if a story does not tell this topic, so it is shown after one
 ---@field name string? what a screen calls the item if it has no room for it; default: its role
 ---@field keeps_symptoms boolean? true for a cause that may have nothing to do with the symptoms

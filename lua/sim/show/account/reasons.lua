@@ -31,25 +31,29 @@ function reasons.doubt(account)
   return account.reservation and with_time(account.kind, account.reservation) or account.headline
 end
 
---- Says why a run does not pass. A valid run fails only by missing a limit. But if a mistake in the
---- script or a lost value leads its evidence, that is named instead, since it may be the cause.
+--- Says why a run does not pass.
 ---@param account sim.Account
 ---@return sim.Reason
 function reasons.failure(account)
-  local missed = accounts.find(account, "missed limit")
-  if account.valid ~= true then
-    return { kind = account.kind, text = accounts.line(account) }
-  elseif missed and (accounts.lead(account) == missed or account.kind == missed.code) then
-    return { kind = "over the limits", text = missed.phrase, short_text = missed.short_phrase }
+  if accounts.misses_limits(account) then
+    return { kind = account.kind, text = account.headline, short_text = account.short_headline }
   end
-  return { kind = account.kind, text = reasons.doubt(account) }
+  return { kind = account.kind, text = accounts.line(account), short_text = account.short_headline
+    and accounts.line({ valid = account.valid, headline = account.short_headline }) }
 end
 
--- Returns whether an item is a warning that gives a pass the mark "!".
 ---@param item sim.AccountItem
 ---@return boolean
-local function counts_against_pass(item)
+local function is_warning(item)
   return order.entry(item.topic).after_pass == "warning" and item.rows[1].severity == "warning"
+end
+
+-- Returns whether an item is a warning that adds details to the mark "!" of a run.
+---@param item sim.AccountItem
+---@param account sim.Account
+---@return boolean
+local function details_doubt(item, account)
+  return account.mark ~= "VALID" and is_warning(item)
 end
 
 --- Returns the details of the findings that the headline names, as sentences: the first example of
@@ -62,21 +66,13 @@ function reasons.example(account)
       or item.topic == "aside" and item.is_named
   end)
   local sentences = lists.map(account.items, function(item)
-    local is_detail = item.is_named and counts_against_pass(item) and not item.rows[1].quote
+    local is_detail = item.is_named and is_warning(item) and not item.rows[1].quote
     return (item == first or is_detail) and rows_of.sentence(item.rows[1]) or nil
   end)
   for i = 1, #sentences - 1 do
     sentences[i] = sentences[i]:gsub("[^.?]$", "%0.")
   end
   return sentences[1] and table.concat(sentences, " ")
-end
-
---- Returns the kind of command to suggest after a run. The report explains a missed limit.
----@param account sim.Account
----@return sim.StepKind?
-function reasons.next_kind(account)
-  local is_limit = account.valid == true and reasons.failure(account).kind == "over the limits"
-  return is_limit and "report" or account.next_kind
 end
 
 --- Returns the lines to show below a warning: the script's lines that raised an error, and the
@@ -105,13 +101,14 @@ function reasons.difference(account)
   return item and with_time(item.code, assert(item.phrase))
 end
 
---- Returns a sentence for each warning that gives a pass the mark "!". It leaves out the findings
---- that the headline names, since reasons.example has their details.
+--- Returns a sentence for each warning of a run with the mark "!". It leaves out the findings that
+--- the headline names, since reasons.example has their details.
 ---@param account sim.Account
 ---@return string[]
 function reasons.warnings(account)
   return lists.map(account.items, function(item)
-    return counts_against_pass(item) and not item.is_named and rows_of.sentence(item.rows[1]) or nil
+    return details_doubt(item, account) and not item.is_named and rows_of.sentence(item.rows[1])
+      or nil
   end)
 end
 
@@ -121,7 +118,7 @@ end
 function reasons.hints(account)
   return lists.filter(account.items, function(item)
     return order.entry(item.topic).after_pass == "hint"
-      or item.role == "cause" and not counts_against_pass(item)
+      or (item.role == "cause" or is_warning(item)) and not details_doubt(item, account)
   end)
 end
 

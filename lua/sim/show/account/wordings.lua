@@ -99,5 +99,6 @@ return {
   ["few answers"] = {},
   ["over the limits"] = { phrase = timing.limits, evidence = timing.missed_limit,
     topic = "missed limit" },
+  ["logged problem"] = { evidence = nodes.logged, topic = "problem" },
   ["defects failed"] = {},
 }

@@ -26,6 +26,7 @@ local DETECTORS = {
   (require "sim.verdict.detect.storms"),
   (require "sim.verdict.detect.incidents"),
   (require "sim.verdict.detect.silence"),
+  (require "sim.verdict.detect.logs"),
 }
 
 ---@param run sim.Run

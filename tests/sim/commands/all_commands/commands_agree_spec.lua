@@ -128,14 +128,14 @@ describe("one judge:", function()
       .. "--node-count 50 --rate 20 --time-limit 15"):format(shell.quote(sh.root)))
   end)
 
-  it("a missed limit leads, and leaves the status of test alone", function()
+  it("a missed limit leads, and fails test too", function()
     local grade, status = challenge("3e", sh.root .. "/challenges/broadcast_3e.lua", "window=5")
     local run = grade.runs[1]
     assert.same({ 1, "over the limits", true, false },
       { status, run[KEY].kind, run["valid?"], run.passed })
     local ran = sim("test --no-report " .. options_of(run.command))
-    assert.equal(0, ran.status)
-    assert.matches("! WARNING +VALID in Maelstrom, but too slow for challenge 3e", ran.out)
+    assert.equal(1, ran.status)
+    assert.matches("✘ INVALID +too slow for challenge 3e", ran.out)
   end)
 
   it("a loss comes before a limit #full", function()
@@ -150,11 +150,12 @@ describe("one judge:", function()
   end)
 
   for name, tag in pairs({ ["3d"] = "", ["3e"] = " #full" }) do
-    it(name .. " doubts a node that loses values in a partition" .. tag, function()
+    it(name .. " fails a node that loses values in a partition" .. tag, function()
       local data, status = data_of("challenge --seeds 1", name .. " " .. sh:write("once.lua", ONCE))
       local grade = data.challenges[1]
-      assert.same({ 0, "DOUBT", "history" }, { status, grade[KEY].mark, grade.doubts[1].kind })
-      assert.matches("%-%-faults partition", grade.doubts[1].command)
+      assert.same({ 1, "INVALID", "history" }, { status, grade[KEY].mark, grade[KEY].kind })
+      assert.matches("^with partitions, ", grade[KEY].headline)
+      assert.equal("history", kind_of(grade.command))
     end)
   end
 

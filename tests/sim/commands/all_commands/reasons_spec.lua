@@ -82,29 +82,32 @@ describe("challenge #full", function()
     assert.matches("Stopped: .* Does a handler .* For example, value %d+ .* %./sim shrink", screen)
   end)
 
-  it("gives the missed limit as its reason, and not a warning", function()
+  it("names a defect, and then the missed limit", function()
     sh:write("warned.lua", WARNED)
     local graded = json.decode(run("./sim challenge 3e warned.lua --seeds 1 --json").out)
-    assert.matches("^too many messages for challenge 3e: messages per operation [%d.]+ "
-      .. "%(limit 20%)", graded.challenges[1]["verdict-record"].headline)
+    assert.matches("^INVALID: 1 value appears more than once.*; too many messages for challenge "
+      .. "3e: messages per operation [%d.]+ %(limit 20%)",
+      graded.challenges[1]["verdict-record"].headline)
   end)
 
-  for kind, handler in pairs({
+  for reason, handler in pairs({
     ["no handler"] = '"gosip", function(msg) values:add(msg.body.value) end',
     ["script error"] = '"gossip", function(msg) values:add(msg.bdy.value) end',
   }) do
-    it(('gives "%s" as its reason before a missed limit'):format(kind), function()
+    it(('gives "%s" as its reason before a missed limit'):format(reason), function()
       sh:write("repaired.lua", GOSSIP:format(handler) .. SLOW_REPAIR)
       local ran = run("./sim challenge 3e repaired.lua --seeds 1 --json")
       assert.equal(1, ran.status)
-      assert.equal(kind, json.decode(ran.out).challenges[1]["verdict-record"].kind)
+      assert.matches(reason .. ".*; too slow",
+        json.decode(ran.out).challenges[1]["verdict-record"].headline)
     end)
   end
 end)
 
 describe("the list of runs", function()
   it("says that a run with a warning is valid", function()
-    run("./sim test tests/sim/costly/deep_graph.lua --challenge 3d --time-limit 3 --no-report")
+    run("./sim test tests/sim/costly/deep_graph.lua --challenge 3d --time-limit 3 --no-report "
+      .. "--no-strict")
     local runs = require("sim.store.list")(sh:path("store"))
     assert.matches("^Valid in Maelstrom, but too slow", runs[1].text)
   end)
@@ -113,7 +116,8 @@ end)
 describe("compare", function()
   it("calls rows tied that ran the same graph", function()
     local rows = json.decode(run("./sim compare challenges/broadcast_3e.lua --topology "
-      .. "ring,tree4,star --limits messages=20 --seeds 1 --node-count 6 --time-limit 2 --json").out)
+      .. "ring,tree4,star --limits messages=20 --seeds 1 --node-count 6 --time-limit 2 --json "
+      .. "--strict").out)
     assert.same({ "star", true, true, true },
       { rows[1].topology, rows[1].is_tied, rows[2].is_tied, rows[3].is_tied })
   end)

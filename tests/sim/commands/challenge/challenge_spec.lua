@@ -58,7 +58,7 @@ describe("./sim challenge", function()
     assert.matches("\n +INVALID: %d+ values lost\n", ran.out)
   end)
 
-  it("shows the errors of a script that passes", function()
+  it("fails a script whose errors no client sees", function()
     sh:write("work/late.lua", [[
       local node = require "hearsay"
       node.on("echo", function(msg)
@@ -66,7 +66,7 @@ describe("./sim challenge", function()
         return { type = "echo_ok", echo = msg.body.echo }
       end)
     ]])
-    assert.matches("^ ! 1  Echo %(passed, with warnings%)\n +10 of 10 seeds passed.*\n +Warning: "
+    assert.matches("^ ✘ 1  Echo\n +0 of 10 seeds passed.*\n +seed 1: INVALID: "
       .. "script error on n0: late.lua:3: too late\n", challenge("1 late.lua").out)
   end)
 

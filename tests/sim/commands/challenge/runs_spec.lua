@@ -49,8 +49,8 @@ describe("the runs of a challenge", function()
   for _, case in ipairs({
     { "never resends", "3b", star({ TRIES = "1" }), "VALID" },
     { "never resends", "3c", star({ TRIES = "1" }), "INVALID" },
-    { "gives up after 12 s", "3d", star({ TRIES = "12" }), "DOUBT" },
-    { "keeps duplicates", "3d", star({ REMEMBERS = "false" }), "DOUBT" },
+    { "gives up after 12 s", "3d", star({ TRIES = "12" }), "INVALID" },
+    { "keeps duplicates", "3d", star({ REMEMBERS = "false" }), "INVALID" },
     { "backs off", "3d", star({ TIMEOUT = "0.2 * 2 ^ try" }), "VALID" },
     { "never replicates #full", "6b", shell.read("challenges/txn_6a.lua"), "DOUBT" },
   }) do
@@ -92,7 +92,7 @@ describe("the runs of a challenge", function()
   it("tell a later seed's failure once, after a pass that is only provisional", function()
     sh:write("mine.lua", star({ TRIES = "12" }))
     local ran = sim("challenge 3 mine.lua --seeds 4 --for 0.001 --threads 1")
-    assert.matches("%. 3d [^\n]*provisional.* ! 3d [^\n]*with partitions[^\n]*lost", ran.err)
+    assert.matches("%. 3d [^\n]*provisional.* ✘ 3d [^\n]*with partitions[^\n]*lost", ran.err)
     assert.not_matches("✔", ran.err)
     ran = sim("challenge 3c mine.lua --seeds 10 --threads 1")
     assert.matches("^ ✘ 3c [^\n]*: seed %d: [^\n]*lost\n[^✘]*$", ran.err)
@@ -107,14 +107,14 @@ describe("the runs of a challenge", function()
     assert.not_matches("u001b", ran.out)
   end)
 
-  it("tell a script error of the light run", function()
+  it("end with a script error of the light run", function()
     sh:write("mine.lua", [[local node = require "hearsay"
 node.on("txn", function(msg)
   node.spawn(node.send, node.peers[1], { type = "replicate", writes = { [9] = 1 } })
   return { type = "txn_ok", txn = msg.body.txn }
 end)]])
-    assert.matches("6b [^\n]*tenth of the challenge's rate[^\n]*script error[^\n]*The key 9 ",
-      sim("challenge 6b mine.lua --seeds 1").err)
+    assert.matches("✘ 6b .*tenth of the challenge's rate.*script error.*The key 9 ",
+      (sim("challenge 6b mine.lua --seeds 1").out:gsub("%s+", " ")))
   end)
 
   it("tell a doubt of the light run", function()
@@ -129,8 +129,8 @@ end)]])
         for _ = 1, count > 2000 and 1e6 or 0 do end
         return { type = "generate_ok", id = { node.id, count } }
       end)
-      node.after(1, function() error("oh") end)]])
-    assert.matches("! 2 .*mine.lua:7: oh.*before a verdict for 2",
+      node.after(1, function() node.send(node.peers[1], { type = "oh" }) end)]])
+    assert.matches("! 2 .*\"oh\".*before a verdict for 2",
       interrupt("challenge 2 mine.lua").out)
   end)
 

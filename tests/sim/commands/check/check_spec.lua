@@ -122,15 +122,17 @@ describe("./sim check", function()
       "1 assign [0] | ok [0]", '1 poll [[:poll]] | ok [[:poll {"0" [[0 1]]}]]')).status)
   end)
 
-  it("marks a defect, and fails it with --strict", function()
+  it("fails a defect, and only marks it with --no-strict", function()
     for _, text in ipairs({
       edn("0 txn [[:w 1 1]] | ok [[:w 1 1]]", "0 txn [[:w 1 2]] | ok [[:w 1 2]]",
         "1 txn [[:r 1 nil]] | ok [[:r 1 1]]"),
       edn("1 read nil | ok 500", "0 add 1 | ok 1", "1 read nil | ok 1"),
       edn("0 add 1 | ok 1", "0 add 2 | fail 2", "1 read nil | ok #{1 2}"),
     }) do
-      assert.matches("^! WARNING", check(text).out)
-      assert.same({ 0, 1 }, { check(text).status, check(text, "--strict").status })
+      local lenient = check(text, "--no-strict")
+      assert.matches("^! WARNING", lenient.out)
+      assert.same({ 0, 1, 1 },
+        { lenient.status, check(text).status, check(text, "--strict").status })
     end
   end)
 

@@ -15,14 +15,22 @@ local LACKS = "n1 lacks %d+ of %d+ values in the end"
 describe("a node whose final read lacks values", function()
   local at = desk.open(teardown)
 
-  it("keeps Maelstrom's verdict, and is marked on the screen and in the store", function()
+  it("keeps Maelstrom's results, and fails on the screen and in the store", function()
     local ran = at:run("./sim test " .. RUN)
-    assert.equal(0, ran.status)
-    assert.matches("! WARNING VALID in Maelstrom, which overlooks a defect: " .. LACKS, ran.text)
+    assert.equal(1, ran.status)
+    assert.matches("✘ INVALID " .. LACKS .. " Maelstrom's checker overlooks this", ran.text)
     assert.matches("value %d+ was never sent to n1", ran.text)
     assert.not_matches("every reader", ran.text)
     assert.is_true(at:stored("results.json")["valid?"])
     assert.matches(LACKS, at:stored("results.json").defects[1].summary)
+    assert.matches("^INVALID: " .. LACKS, at:run("./sim check").out)
+    assert.equal("INVALID", store_list(at.sh:path("store"))[1].verdict)
+  end)
+
+  it("is only a warning with --no-strict", function()
+    local ran = at:run("./sim test --no-strict " .. RUN)
+    assert.equal(0, ran.status)
+    assert.matches("! WARNING VALID in Maelstrom, which overlooks a defect: " .. LACKS, ran.text)
     assert.matches("^! WARNING: .*" .. LACKS, at:run("./sim check").out)
     assert.equal("DEFECT", store_list(at.sh:path("store"))[1].verdict)
   end)
@@ -32,7 +40,7 @@ describe("a node whose final read lacks values", function()
     local results = at:stored("results.json")
     results.defects = nil
     at.sh:write("store/latest/results.json", json.encode(results))
-    assert.matches("^! WARNING.*the same verdict, but does not list the bugs",
+    assert.matches("^INVALID.*the same verdict, but does not list the bugs",
       at:run("./sim check").out)
     assert.equal(0, at:run("./sim report").status)
   end)
@@ -45,21 +53,21 @@ describe("a node whose final read lacks values", function()
 
   it("is marked by watch", function()
     local opts = arguments.read(require("sim.base.kinds").command_words(RUN), "watch")
-    assert.matches(" ! WARNING .*" .. LACKS,
+    assert.matches(" ✘ INVALID " .. LACKS,
       (changes.render(nil, watch.run(opts)):gsub("%s+", " ")))
   end)
 
   it("is marked by compare, and is never the best within limits", function()
     local ran = at:run("./sim compare challenges/broadcast_3c.lua " .. RUN
       .. " --nemesis skew --limits messages=100")
-    assert.matches("leaves_one_out[^\n]*! valid[^\n]*has a defect", ran.out)
+    assert.matches("leaves_one_out[^\n]*INVALID[^\n]*not valid", ran.out)
     assert.matches("broadcast_3c[^\n!]*best", ran.out)
     assert.matches(LACKS, ran.text)
   end)
 
-  it("is a doubt in challenge", function()
+  it("fails a challenge", function()
     local ran = at:run("./sim challenge 3b --seeds 1 " .. WRONG)
-    assert.matches("! 3b .*passed, with warnings.*" .. LACKS, ran.text)
+    assert.matches("✘ 3b .*INVALID: " .. LACKS, ran.text)
     assert.not_matches("agree", ran.text)
   end)
 

@@ -100,7 +100,7 @@ describe("test", function()
   it("shows a reply to a node that cannot be sent", function()
     script('node.on("ping", function() return { tyep = "ping_ok" } end)',
       'node.rpc(node.id, { type = "ping" })')
-    assert.matches('! WARNING.*"tyep".*Script errors', test("mine.lua").out)
+    assert.matches('✘ INVALID.*"tyep".*Script errors', test("mine.lua").out)
   end)
 end)
 

@@ -44,6 +44,7 @@ describe("./sim test", function()
   -- Values stay where they are in 3a, so a run with several nodes and reads is invalid.
   it("exits with the worst verdict of its runs: invalid, then unknown, then valid", function()
     local arguments = "challenges/broadcast_3a.lua --rate 0.1 --time-limit 20 --node-count 2 "
+      .. "--no-strict "
     local statuses, of_word = {}, { VALID = 0, WARNING = 0, INVALID = 1, UNKNOWN = 2 }
     for seed, word in sim(arguments .. "--test-count 31").out:gmatch(
       "Run it again.-%-%-seed (%d+)\n.-\n [^ ]+ (%u+) ") do

@@ -103,13 +103,13 @@ return function(case, launcher, folder)
   prepare(folder, case.files or {})
   local real = execute(folder, "maelstrom.log", shell.quote(launcher) .. " test " .. case.arguments)
   local simulated = execute(folder, "simulator.log",
-    HEARSAY .. " test --seed 1 --store simulated " .. case.arguments)
+    HEARSAY .. " test --no-strict --seed 1 --store simulated " .. case.arguments)
   local outcomes = {
     maelstrom = with_results(real, folder .. "/store"),
     simulator = with_results(simulated, folder .. "/simulated"),
   }
   if not outcomes.maelstrom.problem then
-    outcomes.check = execute(folder, "check.log", HEARSAY .. " check store/latest")
+    outcomes.check = execute(folder, "check.log", HEARSAY .. " check --no-strict store/latest")
   end
   return outcomes
 end

@@ -36,7 +36,8 @@ describe("a decision", function()
 
   it("follows the policy, and keeps the code", function()
     assert.same({ "VALID", true }, decided({}, "maelstrom"))
-    assert.same({ "DEFECT", true, "defect" }, decided({ "defect" }, "maelstrom"))
+    assert.same({ "INVALID", false, "defect" }, decided({ "defect" }, "maelstrom"))
+    assert.same({ "DEFECT", true, "defect" }, decided({ "defect" }, "maelstrom", "lenient"))
     assert.same({ "INVALID", false, "defect" }, decided({ "defect" }, "maelstrom", "strict"))
     assert.same({ "INVALID", false, "defect" }, decided({ "defect" }, "hearsay"))
     assert.same({ "INVALID", false, "no success" }, decided({ "no success" }, "maelstrom"))
@@ -54,7 +55,8 @@ describe("a decision", function()
       return decision.mark
     end
     assert.equal("INVALID", explained("late", "history", "search"))
-    assert.equal("DEFECT", explained("late", "defect"))
+    assert.equal("INVALID", explained("late", "defect"))
+    assert.equal("DEFECT", explained("late", "defect", "lenient"))
     assert.equal("INVALID", explained("late recovery", "stuck"))
     assert.equal("DOUBT", explained("late recovery", "stuck", "search"))
     assert.equal("INVALID", explained("late recovery", "stuck", "search", "deadline"))
@@ -69,7 +71,7 @@ describe("a decision", function()
   it("names the first code of the worst mark, in whatever order they were found", function()
     assert.same({ "INVALID", false, "exited" },
       decided({ "hung", "history", "exited", "broken fact" }, "maelstrom"))
-    assert.same({ "DEFECT", "unknown", "defect" }, decided({ "too little", "defect" }, "maelstrom"))
+    assert.same({ "INVALID", false, "defect" }, decided({ "too little", "defect" }, "maelstrom"))
     assert.same({ "UNKNOWN", "unknown", "interrupted" },
       decided({ "history", "interrupted" }, "maelstrom"))
   end)
@@ -82,6 +84,13 @@ describe("a decision", function()
     assert.same(BLAMED, decided({ limit("run", "n0", 9), "exited" }, "maelstrom"))
     assert.same(BLAMED, decided({ limit("nothing", "n0", 1), "exited" }, "maelstrom"))
     assert.same({ "VALID", true }, decided({ limit("run", "n0", 1) }, "hearsay"))
+  end)
+
+  it("lets such a limit excuse a script error, and the figures that it distorts", function()
+    for _, other in ipairs({ "script error", "exited" }) do
+      assert.same({ "UNKNOWN", "unknown", "cannot judge" },
+        decided({ limit("run", "n0", 1), other, "over the limits" }, "maelstrom"))
+    end
   end)
 
   it("never lets it hide a violation", function()
