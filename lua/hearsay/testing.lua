@@ -275,6 +275,17 @@ local function hints_of_failure()
   return lists.append(hints, { last and format.clean(last) })
 end
 
+-- Appends hints to the message of a failure. If a hint begins with the mistake that has failed the
+-- test, only its other lines are appended, such as the script's source line.
+local function with_hints(message, hints)
+  local parts = { message }
+  for _, hint in ipairs(hints) do
+    local first, rest = hint:match("^([^\n]*)(.*)")
+    table.insert(parts, message:find(first, 1, true) and rest or "\nnote: " .. hint)
+  end
+  return table.concat(parts)
+end
+
 -- Under busted, adds the hints to the message of each failure, so that every report has them.
 local function hint_after_failure(self)
   local busted = package.loaded.busted
@@ -292,8 +303,7 @@ local function hint_after_failure(self)
       if not (is_open and hints[1] and type(message) == "string") then
         return nil, true
       end
-      busted.publish(channel, element, parent,
-        message .. "\nnote: " .. table.concat(hints, "\nnote: "), trace)
+      busted.publish(channel, element, parent, with_hints(message, hints), trace)
       return nil, false
     end, { priority = 1 })
   end

@@ -244,7 +244,8 @@ describe("a spec with another name", function()
       own:write(name, 'it("passes", function() end)')
     end
     own:write(".busted", 'return { default = { pattern = "_test", ["exclude-pattern"] = "old" } }')
-    assert.matches("2 successes ", own:run(own.root .. "/sim test .", { cwd = own.folder }).out)
+    assert.matches("1 success ", own:run(own.root .. "/sim test .", { cwd = own.folder }).out)
+    assert.matches("1 success ", own:run("./sim test " .. own.folder).out)
   end)
 
   it("is not confused with a node that has tests of its own", function()
@@ -283,13 +284,20 @@ describe("a failing spec", function()
   end)
 
   it("has the script's errors and hints in each of busted's reports", function()
-    output("typo.lua", 'nodes:ask("n0", { type = "raise" }) assert.equal(1, ' .. ECHO .. ")")
+    output("typo.lua", 'nodes:ask("n0", { type = "raise" }) assert.equal(1, ' .. ECHO .. ")",
+      "strict = false")
     for _, form in ipairs({ "junit", "TAP", "json" }) do
       local ran = sim("test mine_spec.lua -- -o " .. form)
       assert.equal(1, ran.status)
       assert.equal(1, select(2, ran.out:gsub("script error on n0: typo.lua:3", "")), ran.out)
       assert.matches("mesage.*which does not exist", ran.out)
     end
+  end)
+
+  it("names the script error that has failed it once, with its line", function()
+    local said = output("typo.lua", 'nodes:ask("n0", { type = "raise" })')
+    assert.equal(1, select(2, said:gsub("script error on n0: typo.lua:3", "")), said)
+    assert.matches("\n +typo.lua:3 | ", said)
   end)
 
   it("quotes the line of a script error, also if errors are ignored", function()
