@@ -229,9 +229,8 @@ describe("a service", function()
     sh:write("plain.lua", [[require "sim.server"
       return { workload = "echo", nodes = { 2 }, programs = { "sleep 1000" },
         operations = { echo = function(_, r) return { echo = r.echo } end } }]])
-    local line = "test plain.lua --latency 50 --time-limit 1 --no-report"
-    assert.equal(sh.sim(line).out:match("%-%-time%-limit 1 %-%-fast%-start"),
-      assert(sh.sim(line .. " --seed 1").out:match("%-%-time%-limit 1 %-%-fast%-start")))
+    local line = "plain.lua --latency 50 --time-limit 1"
+    assert.equal(assert(sh.test(line).fingerprint), sh.test(line .. " --seed 1").fingerprint)
   end)
 
   describe("under explore", function()
