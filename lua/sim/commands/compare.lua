@@ -176,8 +176,8 @@ local function weigh_faults(goal, opts, rows)
   end
   local task = challenges.tasks[name]
   goal.shows_faults = task ~= nil
-  if task and task.also and not goal.needs_faults then
-    goal.needs_faults, goal.doubts_faults = true, true
+  if task and task.also then
+    goal.needs_faults = true
   end
 end
 

@@ -32,8 +32,6 @@ local limits = {}
 ---@field needs_faults boolean whether a row's runs under faults must pass too
 ---@field shows_faults boolean? whether to print the means under faults although those runs need not
 ---   pass
----@field doubts_faults boolean? true to report a failure under faults as "has a defect" in place of
----   "not valid", as challenge 3d does
 
 ---@class sim.compare.Entry a row in a ranking
 ---@field row sim.compare.Row
@@ -239,9 +237,6 @@ end
 local function judge(row, goal)
   local plain = limits.why_out(row.plain, goal)
   local faulty = goal.needs_faults and limits.why_out(row.faulty, goal)
-  if faulty and goal.doubts_faults then
-    faulty = "has a defect"
-  end
   if plain or faulty then
     return faulty == "not valid" and faulty or plain or faulty --[[@as string]]
   end
