@@ -34,10 +34,11 @@ local CASES = {
     ONE_NODE, 1, { "value 0 .- a read at n0 still shows it .- does not have it" } },
   { "a value that it has twice, which Maelstrom allows", STORE:format("array(values)", KEEP
     .. "if value == 5 then " .. KEEP .. "end"),
-    ONE_NODE, 0, { "than once in one read Duplicate value 5 appears 2 times in the read at n0" } },
+    ONE_NODE, 1, { "than once in one read Maelstrom's checker overlooks this",
+      "Duplicate value 5 appears 2 times in the read at n0" } },
   { "a value that nobody sent, which Maelstrom allows",
-    STORE:format('array(table.move(values, 1, #values, 2, { "made up" }))', KEEP), ONE_NODE, 0,
-    { '1 value was read that nobody sent Sent by no client "made up"' } },
+    STORE:format('array(table.move(values, 1, #values, 2, { "made up" }))', KEEP), ONE_NODE, 1,
+    { "1 value was read that nobody sent", 'Sent by no client "made up"' } },
   { "values that stay with one node of several", STORE:format("array(values)", KEEP),
     "--rate 20 --time-limit 5", 1, { "INVALID %d+ values lost" } },
   { "a reply without its value", STORE:format("nil", ""), ONE_NODE, 1,
@@ -61,7 +62,7 @@ local CASES = {
     { "Ignored nodes 5, starting with n%d at %d+%.%d+ s: it sent a message to n77, which "
       .. "does not exist, and was ignored from then on, as in Maelstrom: " } },
   { "a handler that fails, which clients survive",
-    ECHO:format('if msg.body.echo:find("[02468]$") then error("even") end'), "--time-limit 5", 0,
+    ECHO:format('if msg.body.echo:find("[02468]$") then error("even") end'), "--time-limit 5", 1,
     { " Errors crash ",
       "script.lua:2: even .*Script errors %d+, starting with n%d: the error above "
         .. "%(.*/node%-logs/n%d.log%)" } },
@@ -84,7 +85,7 @@ local CASES = {
     "--time-limit 10 --availability total", 1,
     { "INVALID %S*script.lua:2: .*; availability 0.%d+ is below the required 1" } },
   { "as much availability as was asked", ECHO:format('if node.random(9) == 1 then error("no") end'),
-    "--time-limit 10 --availability 0.4", 0, { " VALID " } },
+    "--time-limit 10 --availability 0.4 --no-strict", 0, { " VALID " } },
 }
 
 -- Scripts that do not load, and the message.
