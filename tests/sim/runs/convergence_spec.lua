@@ -19,8 +19,7 @@ local apart = {
 
 local together = {
   { "challenges/txn_6a", LISTS .. "--node-count 1 " },
-  -- A kill loses the writes that only its node had.
-  { "challenges/txn_6c", REGISTERS .. "--nemesis partition,kill --nemesis-interval 2 --no-strict" },
+  { "challenges/txn_6c", REGISTERS .. "--nemesis partition,kill --nemesis-interval 2 " },
   { "tests/sim/right/g_set_push", "-w g-set --nemesis partition " },
   { "tests/sim/right/counter_push", "-w pn-counter --nemesis partition " },
   { "challenges/kafka_5b", "-w kafka --nemesis partition " },

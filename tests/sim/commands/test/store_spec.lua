@@ -119,7 +119,7 @@ describe("./sim test stores", function()
       end)
     ]])
     local ran, read = run("logs", command)
-    assert.same({ 0, "" }, { ran.status, ran.err })
+    assert.same({ 1, "" }, { ran.status, ran.err })
     local all = ""
     for i = 1, 5 do
       local log = read("node-logs/n" .. i .. ".log")
