@@ -64,7 +64,7 @@ int bind_abandon_log(lua_State *L);
 /* The file behind logs from log.open. */
 struct durable *bind_check_disk(lua_State *L, int argument);
 
-/* added_version(set): the set's version after its last `add` of a new value. `merge` does not count. */
+/* added_version(set): the set's version after its last new value, unless a peer has gossiped that. */
 int bind_added_version(lua_State *L);
 
 #endif

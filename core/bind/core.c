@@ -94,10 +94,10 @@ static int check_memory(lua_State *L)
   return 0;
 }
 
-/* note_effect(): see intake_note_effect. */
+/* note_effect(): see task_note_effect. */
 static int note_effect(lua_State *L)
 {
-  intake_note_effect(node_of(L));
+  task_note_effect(node_of(L));
   return 0;
 }
 

@@ -212,7 +212,7 @@ static int commit(lua_State *L)
   struct logs *l = lua_touserdata(L, 1);
   int64_t offset = check_offset(L, 3);
   charge(L, l);
-  intake_note_effect(node_of(L));
+  task_note_effect(node_of(L));
   lua_pushinteger(L, changed(L, log_commit(check_open(L), key, offset)));
   return 1;
 }
@@ -230,7 +230,7 @@ static int retain(lua_State *L)
   int64_t offset = check_offset(L, 3);
   if (!log_has_below(check_open(L), key, offset))
     charge(L, l); /* a call that drops entries must work at the limit too */
-  intake_note_effect(node_of(L));
+  task_note_effect(node_of(L));
   lua_pushinteger(L, changed(L, log_trim(check_open(L), key, offset)));
   if (bytes_of(l) < l->charged)
     charge(L, l);
@@ -250,7 +250,8 @@ static struct entries_range find_entries(lua_State *L)
   static const char *const from_text = "expected the offset to read from, an integer from 0";
   static const char *const max_text = "expected how many entries at most, an integer from 0";
   static const char *const bytes_text = "expected how many bytes at most, an integer from 0";
-  struct slice key = check_key(L);
+  const struct logs *l = check(L);
+  struct slice key = bind_check_slice(L, 2);
   int64_t from = check_limit(L, 3, 0, from_text);
   luaL_argcheck(L, from >= 0, 3, from_text);
   int64_t max = check_limit(L, 4, INT64_MAX, max_text);
@@ -258,7 +259,15 @@ static struct entries_range find_entries(lua_State *L)
   int64_t below = check_limit(L, 5, INT64_MAX, "expected the offset to read up to, an integer");
   int64_t bytes = check_limit(L, 6, INT64_MAX, bytes_text);
   luaL_argcheck(L, bytes >= 0, 6, bytes_text);
-  return find(L, key, (struct log_query){from, below, to_size(max), to_size(bytes)});
+  const struct entries_range range =
+    find(L, key, (struct log_query){from, below, to_size(max), to_size(bytes)});
+  if (l->disk != NULL && l->disk->node->gate.is_used) {
+    const struct log_key state = log_key(l->log, key);
+    const int is_unchanged =
+      state.unchanged_below > 0 && (range.count == 0 || range.next <= state.unchanged_below);
+    gate_note_read(l->disk, is_unchanged ? 0 : state.last_change);
+  }
+  return range;
 }
 
 /*** Reads entries of a key in the order of their offsets. Copies their text, and decodes it only
@@ -596,7 +605,7 @@ static int check_gate_option(lua_State *L)
  * Changes are written at once. The node's *output gate* then holds back all its messages, including
  * replies, until the changes before them are synced. So a kill never undoes a change that anybody
  * has heard of. If the sync fails, as on a full disk, those replies become error 13 and other
- * messages are dropped. Handlers that only read keys without unsynced changes still answer.
+ * messages are dropped. Handlers that only read synced entries still answer.
  *
  * A log in an older format is converted. If a crash has torn the last write, its bytes move to
  * `<name>+cut1`, `<name>+cut2` and so on, and the node's log says so. You may delete those files.

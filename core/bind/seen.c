@@ -138,12 +138,27 @@ static lua_Integer add_all(lua_State *L, struct set *s, int list)
   return count;
 }
 
+/* Whether the running task handles a peer's message that asks for no reply, such as gossip. The
+ * origin of such values has stored them. */
+static int is_from_peer(const struct node *n)
+{
+  const struct task *t = n->current;
+  return t != NULL && t->kind == TASK_MESSAGE && !t->message.msg_id.is_there &&
+         !task_serves_client(n);
+}
+
 /*** Adds the elements of an array, or of another set. O(length).
  * @tparam table|seen array
  * @treturn integer the number of new values */
 static int merge(lua_State *L)
 {
-  lua_pushinteger(L, add_all(L, check(L), 2));
+  struct set *s = check(L);
+  const struct node *n = node_of(L);
+  intake_check(L);
+  const lua_Integer count = add_all(L, s, 2);
+  if (count > 0 && n != NULL && n->gate.is_used && !is_from_peer(n))
+    s->added_version = seen_count(s->seen);
+  lua_pushinteger(L, count);
   return 1;
 }
 
@@ -351,6 +366,7 @@ static int new_set(lua_State *L)
   s->seen = seen_new();
   if (s->seen == NULL)
     return luaL_error(L, "out of memory");
+  task_note_effect(node_of(L)); /* a read may fill a set of its own, even in a full memory */
   if (node_of(L) != NULL)
     collection_add(&node_of(L)->collections, &s->collection);
   charge(L, s);

@@ -1,7 +1,5 @@
 #include "node/disk_health.h"
 
-#include "node/durable.h"
-
 #include <stddef.h>
 
 enum { RETRY_US = 1000000 };
@@ -59,7 +57,7 @@ static void retry(struct waiter *self)
   if (d->wal.failure.text[0] != '\0' || d->node->input_is_closed)
     return; /* this file never works again, or the node is ending */
   heap_insert(&d->node->waiting, &self->item, d->node->now_us + RETRY_US);
-  if (durable_sync(d, &ignored) == 0)
+  if (d->sync(d, &ignored) == 0)
     disk_health_synced(d); /* there may have been nothing left to sync */
 }
 

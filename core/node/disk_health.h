@@ -4,19 +4,7 @@
 #ifndef HEARSAY_NODE_DISK_HEALTH_H
 #define HEARSAY_NODE_DISK_HEALTH_H
 
-#include "base/error.h"
-#include "node/waiter.h"
-
-#include <stdint.h>
-
-struct durable;
-
-/* The state of one log. */
-struct disk_health {
-  struct waiter retry; /* must be first */
-  struct error why;    /* why the log's writes fail; empty while they work */
-  uint64_t needed;     /* the writes work again once the change with this number is durable */
-};
+#include "node/durable_data.h"
 
 /* Reports that the node has opened the log, and so keeps data on its disk. */
 void disk_health_opened(struct durable *d);

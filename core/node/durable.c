@@ -1,5 +1,6 @@
 #include "node/durable.h"
 
+#include "node/disk_health.h"
 #include "node/gate.h"
 #include "store/rewrite.h"
 
@@ -48,12 +49,6 @@ static void wake_tasks(struct durable *d)
   heap_remove(&d->node->disk_waits, &d->disk_wait);
   gate_after_sync(d);
   task_wake_all(&d->waiting);
-}
-
-void durable_note_wait(struct durable *d)
-{
-  if (d->disk_wait.sequence == 0)
-    heap_insert(&d->node->disk_waits, &d->disk_wait, d->node->taken_bytes);
 }
 
 /* --- compaction ----------------------------------------------------------------------- */
@@ -128,7 +123,8 @@ int durable_sync(struct durable *d, struct error *e)
   return wal_sync(&d->wal, &why) == 0 ? 0 : fail(d, why.text, e);
 }
 
-int durable_sync_now(struct durable *d, struct error *e)
+/* Syncs all changes, and blocks the node until that is done. */
+static int sync_now(struct durable *d, struct error *e)
 {
   struct error why;
   if (remove_obstacle(d, &why) != 0 || wal_sync_now(&d->wal, &why) != 0)
@@ -167,7 +163,7 @@ static void wake(void *ctx)
 int durable_open(struct durable *d, struct node *n, struct log *log, struct slice name,
                  struct error *e)
 {
-  *d = (struct durable){.node = n, .log = log};
+  *d = (struct durable){.node = n, .log = log, .sync = durable_sync, .sync_now = sync_now};
   if (bytes_append_slice(&d->name, name) != 0)
     return error_set(e, "out of memory");
   wal_init(&d->wal, log, bytes_slice(&d->name), (size_t)limits_hard_memory_bytes(&n->limits), wake,

@@ -1,8 +1,9 @@
 #include "node/gate.h"
 
-#include "node/durable.h"
-#include "node/message.h"
+#include "node/durable_data.h"
 #include "node/observer.h"
+#include "node/output.h"
+#include "node/task_data.h"
 #include "wire/envelope.h"
 
 #include <lauxlib.h>
@@ -14,6 +15,7 @@ enum { KEPT_BYTES = 1 << 20 };
 /* The header of a held message. The name of its receiver and its line follow. */
 struct header {
   uint64_t ticket;
+  int64_t msg_id;      /* which the message has if it is a request */
   uint64_t stamp;      /* of the last change that the message may depend on */
   uint64_t task_stamp; /* of the last unsynced change that its task has made or read */
   size_t dest_length, line_length;
@@ -151,7 +153,7 @@ int gate_close_log(struct durable *d, struct error *e)
   struct failure f = {.first_stamp = NO_STAMP};
   if (d->gated.first_stamp == 0)
     return 0;
-  if (durable_sync_now(d, e) != 0) {
+  if (d->sync_now(d, e) != 0) {
     add_failure(&f, d);
     refuse_dependents(&d->node->gate, &f);
   }
@@ -200,6 +202,7 @@ int gate_hold(struct node *n, struct slice dest, struct slice line, int is_error
 {
   struct gate *g = &n->gate;
   const struct header h = {.ticket = g->tickets + 1,
+                           .msg_id = n->next_msg_id,
                            .stamp = g->stamp,
                            .task_stamp = n->current != NULL ? n->current->gate_stamp : 0,
                            .dest_length = dest.length,
@@ -228,7 +231,7 @@ static uint64_t start_syncs(struct gate *g, struct failure *f)
     next = d->gated.next;
     if (d->gated.first_stamp > g->held_stamp)
       continue;
-    const int result = durable_sync(d, &e);
+    const int result = d->sync(d, &e);
     gate_after_sync(d); /* a compaction or a conversion may have made the changes durable */
     if (d->gated.first_stamp == 0)
       continue;
@@ -252,10 +255,23 @@ static void refuse(struct node *n, struct slice line, const struct failure *f)
     node_logf(n, "%s; replies that may depend on unsynced changes get error 13", why);
   n->gate.is_failing = 1;
   line.length--; /* the newline */
-  if (envelope_read(&m, line, &ignored) == 0 && m.is_reply)
-    message_send_error(n, bytes_slice(&n->id), m.dest, m.in_reply_to, ERROR_CRASH,
-                       message_crash_text(n, slice_of(why)));
+  if (envelope_read(&m, line, &ignored) == 0 && m.is_reply &&
+      (output_write_error(n, bytes_slice(&n->id), m.dest, m.in_reply_to, ERROR_CRASH,
+                          output_crash_text(n, slice_of(why))) != 0 ||
+       output_transmit(n, m.dest, bytes_slice(&n->out)) != 0))
+    node_log(n, SLICE("out of memory: an error reply is lost"));
   envelope_free(&m);
+}
+
+/* If a message that has left or was dropped is a request, this starts its time-out. */
+static void start_time_out(struct node *n, const struct header *h)
+{
+  struct task *t = map_get(&n->rpcs, (uint64_t)h->msg_id);
+  if (t == NULL || t->gate_ticket != h->ticket)
+    return;
+  t->gate_ticket = 0;
+  heap_insert(&n->waiting, &t->waiter.item,
+              n->now_us + (n->input_is_closed ? 0 : t->rpc_timeout_us));
 }
 
 static void pass_messages(struct waiter *self)
@@ -274,9 +290,10 @@ static void pass_messages(struct waiter *self)
     g->leaving = h.ticket;
     if (h.is_refused || !may_leave(&h, &f))
       refuse(n, line, &f);
-    else if (message_transmit(n, dest, line) != 0)
+    else if (output_transmit(n, dest, line) != 0)
       node_log(n, SLICE("out of memory: a message is lost"));
     g->leaving = 0;
+    start_time_out(n, &h);
     g->first += size_of(&h);
   }
   g->is_failing &= g->logs != NULL;

@@ -1,7 +1,5 @@
 #include "node/intake.h"
 
-#include "node/node.h"
-
 #include <lauxlib.h>
 
 enum {
@@ -44,8 +42,7 @@ static int is_full(struct node *n, lua_State *L)
 
 static int is_clients_request(const struct node *n, const struct task *t)
 {
-  return t->kind == TASK_MESSAGE && t->message.msg_id.is_there && !t->is_retried &&
-         !node_has_id(n, t->src);
+  return task_serves_client(n) && t->message.msg_id.is_there && !t->is_retried;
 }
 
 static void refuse(struct node *n, lua_State *L)

@@ -12,14 +12,6 @@
 
 #include "node/task_data.h"
 
-/* Notes that the running task has had an effect. Error 11 promises that a request had none, so the
- * task is never refused afterwards. */
-static inline void intake_note_effect(struct node *n)
-{
-  if (n != NULL && n->current != NULL)
-    n->current->may_add_data = 1;
-}
-
 /* Call this before the running task adds data. Raises error 11 of hearsay.errors if the node
  * refuses. May collect garbage, and so run finalizers. Does nothing outside a node. */
 void intake_check(lua_State *L);

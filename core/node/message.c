@@ -2,9 +2,8 @@
 #include "node/message.h"
 
 #include "node/gate.h"
-#include "node/intake.h"
+#include "node/task_data.h"
 #include "script/watchdog.h"
-#include "wire/envelope.h"
 #include "wire/json_write.h"
 
 #include <lauxlib.h>
@@ -19,14 +18,6 @@ int message_set_id(struct node *n, struct slice id)
       bytes_append_slice(&n->head, SLICE(",\"dest\":")) != 0)
     return -1;
   return bytes_append_slice(&n->id, id);
-}
-
-int message_transmit(struct node *n, struct slice dest, struct slice line)
-{
-  if (n->trace != NULL)
-    n->trace(n->trace_ctx, 1, line);
-  n->sent_count++;
-  return n->platform.vtable->send(n->platform.ctx, dest, line);
 }
 
 /* Only the messages of tasks wait at the gate. The host's own refusals depend on no data. */
@@ -48,7 +39,7 @@ static int send_line(struct node *n, struct slice dest, int is_error_reply)
 {
   const struct slice line = bytes_slice(&n->out);
   const int result =
-    must_wait(n) ? gate_hold(n, dest, line, is_error_reply) : message_transmit(n, dest, line);
+    must_wait(n) ? gate_hold(n, dest, line, is_error_reply) : output_transmit(n, dest, line);
   n->out.length = 0;
   bytes_trim(&n->out, KEPT_BYTES);
   return result;
@@ -90,7 +81,7 @@ int message_send(struct node *n, lua_State *L, struct slice dest, int body, stru
     return error_set(e, "cannot send before init: the node has no id yet");
   if (!lua_istable(L, body))
     return error_set(e, "a body must be a table, not a %s", luaL_typename(L, body));
-  intake_note_effect(n);
+  task_note_effect(n);
   if (n->gate.is_used && gate_collect(n, L, e) != 0)
     return -1;
   const int is_error_reply = must_wait(n) && is_error(L, body);
@@ -112,20 +103,9 @@ int message_send(struct node *n, lua_State *L, struct slice dest, int body, stru
   return send_line(n, dest, is_error_reply) == 0 ? 0 : error_set(e, "out of memory");
 }
 
-struct slice message_crash_text(const struct node *n, struct slice text)
-{
-  return node_is_live(n) ? SLICE("the request has failed; see the node's log") : text;
-}
-
 void message_send_error(struct node *n, struct slice src, struct slice dest, int64_t in_reply_to,
                         int64_t code, struct slice text)
 {
-  struct bytes body = {0};
-  n->out.length = 0;
-  if (bytes_format(&body, "{\"in_reply_to\":%lld,\"type\":\"error\",\"code\":%lld,\"text\":",
-                   (long long)in_reply_to, (long long)code) != 0 ||
-      json_write_any_string(&body, text) != 0 || bytes_append_byte(&body, '}') != 0 ||
-      envelope_write(&n->out, src, dest, bytes_slice(&body)) != 0 || send_line(n, dest, 1) != 0)
+  if (output_write_error(n, src, dest, in_reply_to, code, text) != 0 || send_line(n, dest, 1) != 0)
     node_log(n, SLICE("out of memory: an error reply is lost"));
-  bytes_free(&body);
 }

@@ -2,11 +2,8 @@
 #ifndef HEARSAY_NODE_MESSAGE_H
 #define HEARSAY_NODE_MESSAGE_H
 
-#include "node/node_data.h"
+#include "node/output.h"
 #include "script/value.h"
-
-/* The codes of Maelstrom that the host sends. lua/hearsay/codes.lua has all of them. */
-enum { ERROR_TEMPORARILY_UNAVAILABLE = 11, ERROR_MALFORMED_REQUEST = 12, ERROR_CRASH = 13 };
 
 /* Sends the table at index `body`. Adds `field`, which is "msg_id", "in_reply_to" or empty. Returns
  * 0; or -1 with `e` filled before init, for an invalid body, and when too much output is
@@ -18,13 +15,6 @@ int message_send(struct node *n, lua_State *L, struct slice dest, int body, stru
  * out of memory it logs that the reply is lost. */
 void message_send_error(struct node *n, struct slice src, struct slice dest, int64_t in_reply_to,
                         int64_t code, struct slice text);
-
-/* Returns the text for an error reply about a failure that the script has not handled. On real
- * machines that is a fixed text, since `text` may have secrets and paths. The caller logs `text`. */
-struct slice message_crash_text(const struct node *n, struct slice text);
-
-/* Hands a line to the platform, past the output gate. Returns 0, or -1 on out of memory. */
-int message_transmit(struct node *n, struct slice dest, struct slice line);
 
 /* Sets the node's id. Returns 0, or -1 on out of memory and for invalid UTF-8. */
 int message_set_id(struct node *n, struct slice id);

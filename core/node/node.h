@@ -46,9 +46,6 @@ int64_t node_disk_lag_bytes(const struct node *n);
 /* No more lines will come: requests fail at once, and handlers can finish. */
 void node_close_input(struct node *n);
 
-/* Whether a name is the id of a node of this cluster. O(nodes). */
-int node_has_id(const struct node *n, struct slice name);
-
 /* Calls fn for each message type that has a handler, in byte order. */
 void node_each_type(struct node *n, void (*fn)(void *ctx, struct slice type), void *ctx);
 

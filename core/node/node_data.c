@@ -28,3 +28,19 @@ void node_logf(struct node *n, const char *format, ...)
   va_end(args);
   node_log(n, slice_of(text));
 }
+
+int node_has_id(const struct node *n, struct slice name)
+{
+  int is_found = 0;
+  if (lua_rawgeti(n->L, LUA_REGISTRYINDEX, n->ids) == LUA_TTABLE) // ids
+    for (size_t i = 1; i <= n->count && !is_found; i++) {
+      if (lua_rawgeti(n->L, -1, (lua_Integer)i) == LUA_TSTRING) { // ids id
+        struct slice id;
+        id.data = lua_tolstring(n->L, -1, &id.length);
+        is_found = slice_equal(id, name);
+      }
+      lua_pop(n->L, 1);
+    }
+  lua_pop(n->L, 1);
+  return is_found;
+}

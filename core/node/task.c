@@ -1,7 +1,6 @@
 #include "node/task.h"
 
 #include "node/gate.h"
-#include "node/intake.h"
 #include "node/message.h"
 #include "node/observer.h"
 #include "node/task_errors.h"
@@ -281,7 +280,7 @@ struct task *task_spawn(lua_State *L)
   if (t != NULL && lua_checkstack(t->co, lua_gettop(L))) {
     lua_xmove(L, t->co, lua_gettop(L));
     note_spawner(t, L);
-    intake_note_effect(t->node);
+    task_note_effect(t->node);
     inherit(t, node_of(L)->current);
     WAIT_OBSERVER_NOTE(t->node, task_follows, t);
     return t;
@@ -387,6 +386,7 @@ static void time_out(struct waiter *self)
 int task_request(struct task *t, struct slice dest, int index, int64_t timeout_us, struct error *e)
 {
   struct node *n = t->node;
+  const uint64_t tickets = n->gate.tickets;
   if (!n->input_is_closed) {
     if (n->rpcs.count >= n->limits.rpcs)
       return error_set(e,
@@ -403,6 +403,9 @@ int task_request(struct task *t, struct slice dest, int index, int64_t timeout_u
   WAIT_OBSERVER_NOTE(n, task_waits, t, WAIT_RPC, timeout_us);
   task_sleep(t, n->input_is_closed ? 0 : timeout_us);
   t->waiter.wake = time_out;
+  t->gate_ticket = n->gate.tickets != tickets ? n->gate.tickets : 0;
+  if (t->gate_ticket != 0) /* the gate starts the time-out when the request leaves */
+    heap_remove(&n->waiting, &t->waiter.item);
   return 0;
 }
 
@@ -413,7 +416,7 @@ void task_start_time_outs(struct node *n, int64_t first_id)
     return;
   for (int64_t id = first_id; id < n->next_msg_id; id++) {
     struct task *t = map_get(&n->rpcs, (uint64_t)id);
-    if (t == NULL)
+    if (t == NULL || t->gate_ticket != 0)
       continue;
     const int64_t deadline_us = t->waiter.item.deadline_us + delay_us;
     heap_remove(&n->waiting, &t->waiter.item);

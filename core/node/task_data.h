@@ -33,10 +33,26 @@ struct task {
   struct slice src;             /* its sender. The coroutine's stack keeps the text */
   struct figure *figure;        /* the statistics of that message's type; may be NULL */
   int64_t began_us;
-  uint64_t gate_stamp; /* of the last unsynced change that it has made or read; see gate.h */
+  uint64_t gate_ticket; /* of its request, while the gate holds that back; else 0 */
+  uint64_t gate_stamp;  /* of the last unsynced change that it has made or read; see gate.h */
   char spawned_in[LUA_IDSIZE]; /* the script's file in which the task was spawned */
   int spawned_at;              /* the line in that file; 0 unless the script has spawned it */
   struct task *next;           /* the next idle task */
 };
+
+/* Notes that the running task has had an effect. Error 11 promises that a request had none, so the
+ * task is never refused afterwards: see intake.h. */
+static inline void task_note_effect(struct node *n)
+{
+  if (n != NULL && n->current != NULL)
+    n->current->may_add_data = 1;
+}
+
+/* Whether the running task handles a message whose sender is no node of the cluster. O(nodes). */
+static inline int task_serves_client(const struct node *n)
+{
+  const struct task *t = n->current;
+  return t != NULL && t->kind == TASK_MESSAGE && !node_has_id(n, t->src);
+}
 
 #endif

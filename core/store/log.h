@@ -80,7 +80,8 @@ struct log_store {
   int (*read)(struct log_store *self, struct slice key, const struct place *places, size_t count,
               struct slice *value);
 
-  size_t max_bytes; /* of the text of one read */
+  size_t max_bytes;        /* of the text of one read */
+  const uint64_t *durable; /* the number of the last change that is durable */
 };
 
 /* Makes empty logs keep their values in a store. The functions of this section need one. */
@@ -108,8 +109,9 @@ struct log_key {
   int64_t last;      /* the highest offset, or start - 1 if it has no entries */
   int64_t committed; /* -1: none */
   int64_t start;
-  size_t count;         /* of its entries */
-  uint64_t last_change; /* the store's number for its last change; 0 if there was none */
+  size_t count;            /* of its entries */
+  int64_t unchanged_below; /* the entries below this offset have no change that is not durable */
+  uint64_t last_change;    /* the store's number for its last change; 0 if there was none */
 };
 
 struct log_key log_key(const struct log *l, struct slice name);

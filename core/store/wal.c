@@ -152,7 +152,7 @@ static void sync_done(struct file_sync *self, const char *why)
 void wal_init(struct wal *w, struct log *log, struct slice name, size_t max_bytes,
               void (*changed)(void *ctx), void *ctx)
 {
-  *w = (struct wal){.store = {reserve, write_change, read_value, max_bytes},
+  *w = (struct wal){.store = {reserve, write_change, read_value, max_bytes, &w->durable},
                     .log = log,
                     .name = name,
                     .rewrite.max_step_bytes = 1 << 20,

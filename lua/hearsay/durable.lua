@@ -9,8 +9,8 @@
 --     end)
 --
 -- No message leaves the node before its own changes are on disk, so a handler may change the set or
--- the replica and simply reply (see the output gate of hearsay.log). The node writes what it has
--- merged from other nodes in the background, because their origin has already stored that, and a
+-- the replica and simply reply (see the output gate of hearsay.log). The node writes what gossip
+-- brings from other nodes in the background, because their origin has already stored that, and a
 -- restarted node fetches the changes that it lacks.
 -- With `hearsay node`, --data sets the folder of the log.
 -- @module hearsay.durable
@@ -25,7 +25,9 @@ local log = require "hearsay.log"
 local nesting = require "hearsay.nesting"
 local node = require "hearsay"
 local replicas = require "hearsay.crdt.replica"
+local take_options = require "hearsay.take_options"
 
+local OPTIONS = { gate = { "boolean", default = true } }
 local KEY = "data"
 local PERIOD = 0.25 -- seconds between background writes
 local ENTRY_BYTES = 64 << 10 -- max bytes of values in one entry of a set's log
@@ -184,7 +186,7 @@ local function class_name(replica)
     and rawget(class, "__name") or nil
 end
 
--- Returns a number that grows with each change of a replica, except with a merge. Returns nil for a
+-- Returns a number that grows with each change of a replica, except by gossip. Returns nil for a
 -- class of the script, of which only the state can tell whether it has changed.
 ---@param replica table
 ---@return integer?
@@ -197,8 +199,8 @@ end
 ---@param self hearsay.durable.Replica
 ---@return boolean
 local function may_have_own_news(self)
-  local version = local_version(self.replica)
-  return version == nil or version ~= self[PROGRESS].local_version
+  local progress, version = self[PROGRESS], local_version(self.replica)
+  return progress.is_gated and (version == nil or version ~= progress.local_version)
 end
 
 -- Appends the replica's state to the log if it has changed, and drops the earlier states.
@@ -237,21 +239,26 @@ end
 --- main part.
 ---@param file string the name of the log file
 ---@param replica table
+---@param options? { gate: boolean? } with `gate = false`, messages do not wait, and the script must
+---   call `save` before it acknowledges a change. Use that for a large class of your own, since the
+---   gate encodes its state before each message to see whether it has changed
 ---@return hearsay.durable.Replica
-function durable.replica(file, replica)
+function durable.replica(file, replica, options)
   expect.main_part("durable.replica")
+  local is_gated = take_options("durable.replica", OPTIONS, options or {}).gate
   local class = getmetatable(replica)
   if type(class) == "table" and rawget(class, "__name") == "hearsay.map" then
-    return require("hearsay.crdt.map.disk").start(file, replica) --[[@as hearsay.durable.Replica]]
+    local stored = require("hearsay.crdt.map.disk").start(file, replica, is_gated)
+    return stored --[[@as hearsay.durable.Replica]]
   end
-  local progress = { appends = 0, synced_appends = 0, local_version = 0 }
+  local progress = { appends = 0, synced_appends = 0, local_version = 0, is_gated = is_gated }
   local self = setmetatable({ replica = replica, [PROGRESS] = progress }, Replica)
   replicas.own_changes[replica] = COUNTS_CHANGES[class_name(replica)] and 0 or nil
   replicas.synced_text[replica] = function() return progress.synced end
   node.on_init(function()
     self.logs = assert(log.open(file, { gate = false }))
     for _, entry in ipairs(self.logs:entries(KEY)) do
-      local is_changed, err = replica:merge(entry[2])
+      local is_changed, err = replicas.merge_stored(replica, entry[2])
       dispatch.note_earlier_run()
       if is_changed == nil then
         error(("%s has the state of another type: %s"):format(file, err), 0)

@@ -178,7 +178,13 @@ function Store:try(key, fn, default, attempt)
       ("%s: key %s could not be read: %s"):format(self.service, json.encode(key), tostring(err)))
   end
   local from = frozen(old)
-  local new, problem = fn(old)
+  local names = package.loaded["hearsay.crdt.names"]
+  local draft, new, problem
+  if names then -- the value may be the state of a CRDT
+    draft, new, problem = names.draft(fn, old)
+  else
+    new, problem = fn(old)
+  end
   if new == nil and problem == nil then
     return old
   elseif new == nil then
@@ -190,6 +196,9 @@ function Store:try(key, fn, default, attempt)
     return new
   elseif err.name == "key_does_not_exist" then -- but it was read: the other replica of kv.lww
     err = errors.new("precondition_failed", err.text)
+  end
+  if draft and err.definite then
+    names.discard(draft)
   end
   return nil, err, true
 end

@@ -121,6 +121,7 @@ end
 -- @treturn[2] nil
 -- @treturn[2] err malformed_request; nothing is changed
 function GCounter:merge(state)
+  replica.note_change(self)
   local ok, err = version_vector.check(state, "g_counter")
   if not ok then
     expect.object(self, "merge")

@@ -18,11 +18,11 @@
 
 local changes = require "hearsay.crdt.changes"
 local expect = require "hearsay.internal.expect"
+local intake = require "hearsay.internal.intake"
 local json = require "hearsay.json"
 local lamport = require "hearsay.clock.lamport"
 local malformed = require "hearsay.malformed"
 local names = require "hearsay.crdt.names"
-local nesting = require "hearsay.nesting"
 local replica = require "hearsay.crdt.replica"
 local write_time = require "hearsay.crdt.write_time"
 
@@ -82,7 +82,8 @@ function Register:set(...)
     error("lww_register.set: expected a replica's id, a string, and a value. After init, a node "
       .. "may leave out the id", 2)
   end
-  nesting.check(value)
+  intake.check_depth(value)
+  intake.check_memory()
   replica.note_change(self)
   local time = self.stamp and self.stamp[1] or 0
   self:take(value, { math.max(time + 1, write_time()), id })
@@ -108,6 +109,7 @@ end
 ---@return boolean? # whether the value was adopted; nil on an error, which changes nothing
 ---@return hearsay.errors.err? # malformed_request
 function Register:merge(state)
+  replica.note_change(self)
   if type(state) ~= "table" or json.is_array(state)
     or (state.value == nil) ~= (state.stamp == nil) then
     expect.object(self, "merge")

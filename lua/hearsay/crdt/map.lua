@@ -17,7 +17,7 @@
 --
 -- Every node reads and changes its own copy without waiting. A node sees a change only together
 -- with all changes that its writer had seen (causal consistency). To keep the map on disk, give it
--- to `durable.replica`, and call `save` before you answer a client. A node without a disk starts
+-- to `durable.replica`, and replies wait until its changes are there. A node without a disk starts
 -- empty, and may show an older state than before its restart until it has caught up.
 --
 -- **Concurrent changes.** The first write decides the kind of a key, until the key is removed.
@@ -290,7 +290,9 @@ function Map:put(key, value, options)
   local name, text = writer(self, "put"), encode("put", value)
   local ms = time_to_live("put", options)
   check_kind(self, "put", key, VALUE)
-  intake.check_memory()
+  if #text > #(self.store:text_of(key) or "") then
+    intake.check_memory()
+  end
   local time = math.floor((self.node and self.node.wall_time() or os.time()) * 1000)
   change(self, name, key, self.store:collect({}, key, VALUE),
     { kind = VALUE, texts = { text }, ms = ms, time = time })
@@ -336,9 +338,11 @@ function Map:add(key, element, options)
   local name, text = writer(self, "add"), encode("add", element)
   local ms = time_to_live("add", options)
   check_kind(self, "add", key, SET)
-  intake.check_memory()
   local cells = self.store:collect({}, key, SET, text)
   local is_new = cells[1] == nil
+  if is_new then
+    intake.check_memory()
+  end
   change(self, name, key, cells, { kind = SET, texts = { text }, ms = ms })
   return is_new
 end
@@ -495,6 +499,10 @@ function Map:merge(state)
     return nil, err
   elseif not map_delta.fits(self.store, state) then
     return malformed("map", "a whole state", state)
+  end
+  intake.check_memory()
+  if self.disk and self.disk.unsynced then
+    self.disk.unsynced:note_change()
   end
   return self:apply(state, now(self))
 end

@@ -36,6 +36,13 @@ local latest_counts = {}
 ---@type table<table, hearsay.crdt.names.Claim?>
 local claims = setmetatable({}, { __mode = "k" })
 
+--- The objects that were first changed for a write which may be refused, each with the count that
+--- its name had before.
+---@alias hearsay.crdt.names.Draft table<table, integer|false>
+
+---@type table<any, hearsay.crdt.names.Draft?> the open draft of each coroutine
+local drafts = {}
+
 ---@param serial integer
 ---@return integer # the index in `latest_counts`
 local function slot_of(serial)
@@ -115,6 +122,10 @@ function names.for_change(object, count_of, ...)
   if not claim then
     claim = first_claim(object, count_of, ...)
     claims[object] = claim
+    local draft = next(drafts) and drafts[package.loaded["hearsay.dispatch"].running()]
+    if draft then
+      draft[object] = latest_counts[slot_of(claim.serial)]
+    end
   elseif claim.serial and not is_latest(claim.serial, count_of(object, claim.name)) then
     return names.reserved(object)
   end
@@ -131,6 +142,31 @@ function names.note_count(object, name, count)
   local claim = claims[object]
   if claim and claim.serial and claim.name == name then
     latest_counts[slot_of(claim.serial)] = count
+  end
+end
+
+--- Calls a function that computes a state for a compare-and-set. Returns a draft for `discard`, and
+--- then the function's two results.
+---@param fn function
+---@param old any
+---@return hearsay.crdt.names.Draft, any, any
+function names.draft(fn, old)
+  local task, draft = package.loaded["hearsay.dispatch"].running(), {}
+  local outer = drafts[task]
+  drafts[task] = draft
+  local _ <close> = setmetatable({}, { __close = function() drafts[task] = outer end })
+  return draft, fn(old)
+end
+
+--- Notes that the store has refused a draft's state, so that nobody will ever see its changes. The
+--- next attempt may then use the same names and counts, instead of adding a name to the state.
+---@param draft hearsay.crdt.names.Draft
+function names.discard(draft)
+  for object, count in pairs(draft) do
+    local claim = claims[object]
+    if claim and claim.serial and last_serial - claim.serial < REMEMBERED then
+      latest_counts[slot_of(claim.serial)] = count
+    end
   end
 end
 

@@ -25,10 +25,10 @@
 
 local changes = require "hearsay.crdt.changes"
 local expect = require "hearsay.internal.expect"
+local intake = require "hearsay.internal.intake"
 local json = require "hearsay.json"
 local malformed = require "hearsay.malformed"
 local names = require "hearsay.crdt.names"
-local nesting = require "hearsay.nesting"
 local replica = require "hearsay.crdt.replica"
 local sorted = require "hearsay.sorted"
 local version_vector = require "hearsay.clock.version_vector"
@@ -86,7 +86,8 @@ function ORSet:add(...)
   elseif replica.is_node_id(id) then
     id = nil
   end
-  nesting.check(element)
+  intake.check_depth(element)
+  intake.check_memory()
   local text = text_of(element)
   replica.note_change(self)
   id = id or names.for_change(self.seen, self.seen.get, self.seen.counts)
@@ -207,6 +208,7 @@ end
 ---@return boolean? # whether the state has changed; nil on an error, which changes nothing
 ---@return hearsay.errors.err? # malformed_request
 function ORSet:merge(state)
+  replica.note_change(self)
   local theirs, err = read_entries(state)
   if not theirs then
     expect.object(self, "merge")

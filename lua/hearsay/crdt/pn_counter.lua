@@ -97,6 +97,7 @@ end
 -- @treturn[2] nil
 -- @treturn[2] err malformed_request; nothing is changed
 function PNCounter:merge(state)
+  replica.note_change(self)
   local is_state = g_counter.is_state
   if type(state) ~= "table" or not is_state(state.p) or not is_state(state.n) then
     expect.object(self, "merge")

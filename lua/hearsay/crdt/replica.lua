@@ -13,7 +13,7 @@ local replica = {
   ---@type table<table, fun(): string>
   synced_text = setmetatable({}, { __mode = "k" }),
   --- For each object of the library that hearsay.durable stores, the number of its own changes.
-  --- Merges do not count.
+  --- Merges of states that are stored elsewhere do not count.
   ---@type table<table, integer?>
   own_changes = setmetatable({}, { __mode = "k" }),
 }
@@ -46,7 +46,7 @@ function replica.life()
   return life
 end
 
---- Call this in each method that changes an object, except in `merge`. If the object is stored,
+--- Call this in each method that changes an object, also in `merge`. If the object is stored,
 --- the node's messages then wait until the change is on disk.
 ---@param object table
 function replica.note_change(object)
@@ -55,6 +55,17 @@ function replica.note_change(object)
   if count then
     replica.own_changes[object] = count + 1
   end
+end
+
+--- Merges a state that is already on a disk, so that no message waits for it. Returns as `merge`.
+---@param object table
+---@param state any
+---@return boolean?, table?
+function replica.merge_stored(object, state)
+  local count = replica.own_changes[object]
+  local is_changed, err = object:merge(state)
+  replica.own_changes[object] = count
+  return is_changed, err
 end
 
 --- Whether the code runs in a node that has had its init. Only then can the library choose names.

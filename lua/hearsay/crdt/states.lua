@@ -14,7 +14,7 @@ local flow = require "hearsay.flow"
 local json = require "hearsay.json"
 local node = require "hearsay"
 local own = require "hearsay.internal.own"
-local synced_text = require("hearsay.crdt.replica").synced_text
+local replicas = require "hearsay.crdt.replica"
 local transfer = require "hearsay.internal.transfer"
 
 local SMALL = 4096 -- bytes; a state up to this size is sent whole, in one message
@@ -51,7 +51,7 @@ local states = {}
 ---@param is_settled boolean
 ---@return nil, table? # the error of a malformed state
 local function merge(self, peer, state, is_settled)
-  local is_changed, err = self.replica:merge(state)
+  local is_changed, err = replicas.merge_stored(self.replica, state)
   if is_changed == nil then
     return nil, err
   end
@@ -118,7 +118,7 @@ end
 --- only the state that is synced to disk. Otherwise, after a restart, it could reuse numbers that
 --- its peers have already seen.
 function States:begin_window()
-  local synced = synced_text[self.replica]
+  local synced = replicas.synced_text[self.replica]
   self.text = synced and synced() or json.encode(self.replica:state(), true)
   self.windows = self.windows + 1
 end

@@ -36,7 +36,6 @@ local flow = require "hearsay.flow"
 local gossip = require "hearsay.gossip"
 local json = require "hearsay.json"
 local link = require "hearsay.gossip.link"
-local lists = require "hearsay.internal.lists"
 local nesting = require "hearsay.nesting"
 local node = require "hearsay"
 local own = require "hearsay.internal.own"
@@ -162,7 +161,12 @@ end
 
 ---@param self hearsay.gossip.gossipsub.Mesh
 local function shrink_mesh(self)
-  local loose = lists.filter(self.mesh, function(id) return not self.is_pinned[id] end)
+  local loose = {}
+  for _, id in ipairs(self.mesh) do
+    if not self.is_pinned[id] then
+      table.insert(loose, id)
+    end
+  end
   while loose[1] and #self.mesh > self.options.degree do
     local id = table.remove(loose, node.random(#loose))
     table.remove(self.mesh, place_in(self.mesh, id))

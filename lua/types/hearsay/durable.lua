@@ -12,8 +12,8 @@
 ---    end)
 ---
 ---No message leaves the node before its own changes are on disk, so a handler may change the set or
----the replica and simply reply (see the output gate of hearsay.log). The node writes what it has
----merged from other nodes in the background, because their origin has already stored that, and a
+---the replica and simply reply (see the output gate of hearsay.log). The node writes what gossip
+---brings from other nodes in the background, because their origin has already stored that, and a
 ---restarted node fetches the changes that it lacks.
 ---With `hearsay node`, --data sets the folder of the log.
 ---@class hearsay.durable
@@ -34,8 +34,9 @@ function durable.set(file, values, insert, on_load) end
 ---main part.
 ---@param file string the name of the log file
 ---@param replica table
+---@param options? { gate: boolean? } with `gate = false`, messages do not wait, and the script must call `save` before it acknowledges a change. Use that for a large class of your own, since the gate encodes its state before each message to see whether it has changed
 ---@return hearsay.durable.Replica
-function durable.replica(file, replica) end
+function durable.replica(file, replica, options) end
 
 ---Refuses to start the node if it has a disk with this file. Call it in the main part of a script
 ---that keeps its data in memory, as with `durable=false`. That script would serve an empty state

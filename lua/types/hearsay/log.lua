@@ -29,7 +29,7 @@ function log.new() end
 ---Changes are written at once. The node's *output gate* then holds back all its messages, including
 ---replies, until the changes before them are synced. So a kill never undoes a change that anybody
 ---has heard of. If the sync fails, as on a full disk, those replies become error 13 and other
----messages are dropped. Handlers that only read keys without unsynced changes still answer.
+---messages are dropped. Handlers that only read synced entries still answer.
 ---
 ---A log in an older format is converted. If a crash has torn the last write, its bytes move to
 ---`<name>+cut1`, `<name>+cut2` and so on, and the node's log says so. You may delete those files.

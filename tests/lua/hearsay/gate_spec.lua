@@ -42,6 +42,9 @@ node.on("count", function()
   local file <close> = assert(log.open("other"))
   return { type = "ok", count = disk:count("k") + file:count("k") }
 end)
+node.on("entries", function(msg)
+  return { type = "ok", count = select(2, disk:read("k", 0, msg.body.max)) }
+end)
 node.on("read", function(msg) return { type = "ok", count = disk:count(msg.body.key or "k") } end)
 ]]
 
@@ -168,6 +171,15 @@ describe("on a full disk", function()
     assert.equal(1, nodes:ask("n0", { type = "read", key = "new" }).count)
   end)
 
+  it("the synced entries of a key can be read beside its failed write", function()
+    local nodes = with_log()
+    assert(nodes:ask("n0", { type = "returns" }))
+    fill_disk(nodes)
+    assert.equal(13, select(2, nodes:ask("n0", { type = "returns" })).code)
+    assert.equal(1, nodes:ask("n0", { type = "entries", max = 1 }).count)
+    assert.equal(13, select(2, nodes:ask("n0", { type = "entries", max = 2 })).code)
+  end)
+
   it("a script that syncs each change itself still answers from its memory", function()
     local nodes = with_log()
     fill_disk(nodes)
@@ -215,11 +227,41 @@ describe("a store of hearsay.durable, without a call of save,", function()
     end)
 
     if case.state then
-      it("does not wait for what it merges: " .. name, function()
-        assert.equal(0, milliseconds(maker(case)(), { type = "merge", state = case.state }))
+      it("keeps what it merges for a client: " .. name, function()
+        assert.equal(0, losses(maker(case), function(nodes)
+          assert(nodes:ask("n0", { type = "merge", state = case.state }))
+        end))
       end)
     end
   end
+
+  for _, name in ipairs({ "g_set", "g_counter", "map" }) do
+    it("does not wait for what gossip brings: " .. name, function()
+      local nodes = start(STORE:format(table.unpack(CASES[name]))
+        .. 'require("hearsay.crdt.gossip").start(it)', { nodes = 2 })
+      nodes:run(3)
+      nodes.world:disk_rule("n0", "sync", "hangs")
+      assert(nodes:ask("n1", { type = "add" }))
+      nodes:run(5)
+      assert.equal(1, assert(nodes:ask("n0", { type = "count" })).count)
+    end)
+  end
+
+  for _, name in ipairs({ "g_counter", "map" }) do
+    it("replies at once with gate = false: " .. name, function()
+      local script = STORE:gsub(", it%)", ", it, { gate = false })")
+        :format(table.unpack(CASES[name]))
+      assert.equal(0, milliseconds(start(script), { type = "add" }))
+    end)
+  end
+
+  it("keeps a state that a map merges for a client", function()
+    local other = require("hearsay.crdt.map").new({ replica = "a" })
+    other:add("ann", 1)
+    assert.equal(0, losses(maker(CASES.map), function(nodes)
+      assert(nodes:ask("n0", { type = "merge", state = other:state() }))
+    end))
+  end)
 
   it("answers the reads of a map's other keys on a full disk", function()
     local nodes = maker(CASES.map)()

@@ -47,6 +47,27 @@ describe("a node whose memory is full", function()
     assert.same({ 2 }, nodes:ask("n1", { type = "read" }).messages)
   end)
 
+  it("refuses a bulk of values, but not a request that adds nothing", function()
+    local nodes = testing.start([[
+      local node, seen = require "hearsay", require "hearsay.seen"
+      local map, set = require("hearsay.crdt.map").new(), seen.new()
+      local function on(kind, fn)
+        node.on(kind, function(msg) fn(msg.body.value) return { type = "ok" } end)
+      end
+      on("put", function(value) map:put("k", value) end)
+      on("renew", function(value) map:add("set", value, { ttl = 9 }) end)
+      on("count", function(value) seen.new():add(value) end)
+      on("import", function(value) set:merge({ value }) end)]], { strict = true })
+    local function code(kind, value)
+      local _, err = nodes:ask("n0", { type = kind, value = value })
+      return err and err.code or "ok"
+    end
+    assert.same({ "ok", "ok" }, { code("put", "abc"), code("renew", 1) })
+    nodes.world:full_memory("n0", true)
+    assert.same({ "ok", "ok", "ok" }, { code("put", "ab"), code("renew", 1), code("count", 1) })
+    assert.same({ 11, 11, 11 }, { code("put", "abc"), code("renew", 2), code("import", 1) })
+  end)
+
   it("refuses a write to Raft, and applies those of other nodes", function()
     local nodes = testing.start("challenges/lin_kv.lua", { nodes = 3, strict = true })
     nodes:run(3)

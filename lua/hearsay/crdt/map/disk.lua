@@ -32,7 +32,8 @@ local UNKNOWN_LAG = 1 << 40
 ---@class hearsay.crdt.map.disk.Disk
 ---@field map hearsay.crdt.map.Map
 ---@field log hearsay.crdt.map.log.Log
----@field unsynced? hearsay.crdt.map.unsynced.Keys nil until the map is loaded
+---@field unsynced? hearsay.crdt.map.unsynced.Keys nil until the map is loaded, and without the
+---  output gate
 ---@field saved table<string, integer> the version vector of the events that are in the log
 ---@field had_data? boolean whether the log held any changes at startup
 ---@field recovery? hearsay.crdt.map.recovery.Recovery tracks the expiry times that were loaded from
@@ -137,7 +138,9 @@ local function append_news(self, is_due)
     local _, bytes = append_record(self, self.saved)
     self.later_bytes = self.later_bytes + bytes
   end
-  self.unsynced:note_appended()
+  if self.unsynced then
+    self.unsynced:note_appended()
+  end
 end
 
 -- Replaces all records by a single record that holds the whole map.
@@ -195,7 +198,9 @@ local function tend(self)
     check_clock(self, self.map._wall_clocks)
   end
   append_news(self, lacks_time(self))
-  self.unsynced:prune()
+  if self.unsynced then
+    self.unsynced:prune()
+  end
   if not self.compacting:is_held() and is_compaction_due(self) then
     local ok = xpcall(self.compacting.run, dispatch.report_error, self.compacting, compact, self)
     self.must_compact = self.must_compact or not ok
@@ -210,8 +215,9 @@ end
 --- main part.
 ---@param file string
 ---@param map hearsay.crdt.map.Map
+---@param is_gated? boolean whether messages wait for the map's own changes
 ---@return hearsay.crdt.map.disk.Stored
-function map_disk.start(file, map)
+function map_disk.start(file, map, is_gated)
   local store = map.store
   local self = setmetatable({ map = map, expired = json.array(),
     forgotten = json.array(), first_bytes = 0, later_bytes = 0,
@@ -249,12 +255,14 @@ function map_disk.start(file, map)
       self.saved[name] = nil
       table.insert(self.forgotten, name)
     end
-    self.unsynced = map_unsynced.new(self.log.logs)
-    gate.before_send(function()
-      if self.unsynced:has_pending() then
-        append_news(self)
-      end
-    end)
+    if is_gated then
+      self.unsynced = map_unsynced.new(self.log.logs)
+      gate.before_send(function()
+        if self.unsynced:has_pending() then
+          append_news(self)
+        end
+      end)
+    end
     map:_report_loaded()
     node.every(PERIOD, function() tend(self) end)
   end)

@@ -4,6 +4,8 @@
 
 local gate = require "hearsay.gate"
 
+local ANY_KEY <const> = "\255" -- stands for all keys. It is not UTF-8, so no map has this key
+
 --- A *position* numbers the changes of the log.
 ---@class hearsay.crdt.map.unsynced.Keys
 ---@field logs hearsay.log.log
@@ -30,9 +32,9 @@ function Keys:has_pending()
 end
 
 --- Call this before a local change of a key.
----@param key string
+---@param key string? nil if any key may change, as in a merge
 function Keys:note_change(key)
-  self.pending[key] = true
+  self.pending[key or ANY_KEY] = true
 end
 
 --- Call this when all changes so far are in the log. Messages then wait for the local ones.
@@ -53,10 +55,11 @@ function Keys:note_read(key)
   local position
   if key == nil then
     position = self:has_pending() and math.maxinteger or self.position
-  elseif self.pending[key] then
+  elseif self.pending[key] or self.pending[ANY_KEY] then
     position = math.maxinteger
   else
-    position = self.recent[key] or self.older[key] or 0
+    position = math.max(self.recent[key] or self.older[key] or 0,
+      self.recent[ANY_KEY] or self.older[ANY_KEY] or 0)
   end
   gate.note_read(self.logs, position)
 end
