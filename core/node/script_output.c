@@ -73,15 +73,13 @@ static void send_message(struct slice line)
 {
   struct node *n = output.node;
   struct error e;
-  if (!n->gate.is_used || n->current == NULL) {
-    send_now(line);
-  } else if (gate_collect(n, n->L, &e) != 0) {
+  const int is_gated = n->gate.is_used && n->current != NULL;
+  if (is_gated && gate_collect(n, n->L, &e) != 0)
     node_logf(n, "a message is dropped: %s", e.text);
-  } else if (!gate_is_closed(&n->gate)) {
+  else if (!is_gated || !gate_is_closed(&n->gate))
     send_now(line);
-  } else if (gate_hold(n, SLICE(""), line, 0) != 0) {
+  else if (gate_hold(n, SLICE(""), line, 0) != 0)
     node_log(n, SLICE("out of memory: a message is lost"));
-  }
 }
 
 static void end_line(void)

@@ -32,7 +32,7 @@ function checkpoints.new(server)
   local history = server.log.history
   local is_new_script = history and (history.scripts.current or history.script) ~= history.script
   return setmetatable({ server = server, changed = 0, polled = 0, paid_at = node.now(),
-    inherited = is_new_script and history.inherited or 0 }, Checkpoints)
+    inherited = history and is_new_script and history.inherited or 0 }, Checkpoints)
 end
 
 -- Whether the last snapshot and the log may hold data that the state has lost. A checkpoint would

@@ -233,7 +233,8 @@ function Rescue:check(machine, writer, goes_on)
       .. "%d: %s", index, tostring(has_changed))
     return
   elseif has_changed == "surely" and writer and machine.versions.own <= machine.versions.group then
-    return refuse(machine)
+    refuse(machine)
+    return
   elseif checked.change and checked.change.index == index then
     checked.change = nil
   end

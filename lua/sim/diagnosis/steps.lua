@@ -85,10 +85,9 @@ local function requests_of(run, journal)
   return found
 end
 
----@param self sim.Steps
----@param step sim.ScriptStep
----@param journal sim.Journal
 -- Decodes the recorded steps, and gives each message that has waited at the output gate its id.
+---@param text string
+---@return sim.ScriptStep[]
 local function decode(text)
   local list, held = {}, {}
   for line in text:gmatch("[^\n]+") do
@@ -107,6 +106,9 @@ local function decode(text)
   return list
 end
 
+---@param self sim.Steps
+---@param step sim.ScriptStep
+---@param journal sim.Journal
 local function link_actions(self, step, journal)
   local sent
   step.is_scripts = step.line ~= nil

@@ -32,8 +32,8 @@ local sources = require "sim.nemesis.sources"
 ---@field time_limit number? the user's --time-limit, if given
 ---@field faults sim.PlannedFault[] all faults that are relevant to the program, sorted by their
 ---   `rank`
----@field offers_disk boolean whether scripts get --disk, as on real machines. The nodes of a challenge
----  have none, as under Maelstrom
+---@field offers_disk boolean whether scripts get --disk, as on real machines. The nodes of a
+---  challenge have none, as under Maelstrom
 ---@field is_challenge boolean whether --challenge was given, which limits the search to Maelstrom's
 ---   network
 ---@field adds_latency boolean? whether some seeds add latency to a challenge that has none

@@ -5,7 +5,7 @@ local schema = require "sim.base.schema"
 local timeline = require "sim.record.timeline"
 
 --- The outcome of a longer wait for missing values, calls or answers.
----@class (exact) sim.Wait
+---@class (exact) sim.LongerWait
 ---@field seconds integer? the time from the end of the load until the run's own wait ended
 ---@field busy sim.Busy? set if the bound on work ended that wait
 ---@field is_real_time true? true if that wait took real time

@@ -125,7 +125,7 @@
 ---@field services table<string, sim.Service>? the workload's services, at the end of the history
 ---@field pending sim.Pending[]? the timers and blocked handlers of scripts, at the final read or
 ---   after a long wait for --recovery
----@field wait sim.Wait? the outcome of giving the nodes more time
+---@field wait sim.LongerWait? the outcome of giving the nodes more time
 ---@field lateness sim.Lateness? the result of the wait for late values, which sim.run.follow_up
 ---   turns into `wait`
 ---@field slow_reply sim.SlowReply? a reply that arrived in a repeat with a longer time-out

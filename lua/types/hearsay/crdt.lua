@@ -29,7 +29,8 @@
 ---
 ---Each replica that changed a counter, an or_set or a map leaves its name and one number in the
 ---state. A new object that has merged all changes of an earlier object of this node continues that
----object's name, so loading a state, changing it and storing it again does not make it grow. But an
+---object's name, so loading a state, changing it and storing it again does not make it grow. That
+---also holds for the retries of `kv:update`, but your own retry of a failed cas adds a name. An
 ---object that was changed while still empty adds its name to each state that merges it. So call
 ---`total:add(n)` for each request, instead of merging a new counter into `total`.
 ---

@@ -11,6 +11,11 @@ local SOFT_SHARE = 0.25 -- of the windows, in which the nodes only refuse new da
 ---@param world table
 ---@param group string[]
 ---@param who string
+---@return string text
+---@return function ending
+---@return string[] nodes
+---@return nil
+---@return table details
 local function refuse_new_data(world, group, who)
   local before, count = {}, 0
   for i, id in ipairs(group) do

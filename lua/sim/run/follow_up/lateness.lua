@@ -96,7 +96,7 @@ end
 -- Returns the result of the run's own wait for its values.
 ---@param run sim.Run
 ---@param cause sim.Finding
----@return sim.Wait
+---@return sim.LongerWait
 ---@return sim.Run? # the run with the later reads, if it passed
 local function of_values(run, cause)
   local waited = assert(run.lateness)
@@ -115,7 +115,7 @@ end
 ---@param cause sim.Finding
 ---@param terms sim.Terms
 ---@param is_long boolean whether the run had a long outage
----@return sim.Wait
+---@return sim.LongerWait
 ---@return sim.Run? # the longer run, if it passed
 local function of_answers(run, cause, terms, is_long)
   local recovery, unreached = more_time(run, is_long, terms)
@@ -133,6 +133,7 @@ local function of_answers(run, cause, terms, is_long)
   if waited and waited.extended then -- its values were late too
     options["quiet-time"], extended = MARGIN * waited.wait.seconds, waited.extended
   end
+  ---@cast extended -?
   local delay = { seconds = waited_in(extended), cured = reruns.cured(run, extended),
     timer = only_timer(run), is_of_values = extended.history[#extended.history].round ~= nil }
   return { options = options, delay = delay, unreached = unreached }, extended
@@ -141,7 +142,7 @@ end
 ---@param run sim.Run
 ---@param decision sim.Decision
 ---@param terms sim.Terms?
----@return sim.Wait?
+---@return sim.LongerWait?
 ---@return sim.Run? extended
 local function of_failure(run, decision, terms)
   local cause = assert(decision.cause)
@@ -180,7 +181,7 @@ end
 -- is a user's workload without a deadline.
 ---@param run sim.Run
 ---@param terms sim.Terms
----@return sim.Wait?
+---@return sim.LongerWait?
 local function of_pass(run, terms)
   if not run.opts.strict or run.opts.engine.server or terms.has_recovery
     or own_workload.reads_again(run) or waited_in(run) <= allowance(run, terms, {}) then
@@ -196,7 +197,7 @@ end
 ---@param run sim.Run a run that has a finding, or has repeated its final reads
 ---@param decision sim.Decision
 ---@param terms sim.Terms? nil if the run must not be repeated
----@return sim.Wait?
+---@return sim.LongerWait?
 ---@return sim.Run? extended # the longer run, if it passed with a delay that the search tolerates
 function lateness.find(run, decision, terms)
   if decision.cause then

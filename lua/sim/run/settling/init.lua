@@ -16,7 +16,7 @@ local timing = require "sim.record.timing"
 ---   read shows, as when a cache expires
 ---@field is_last boolean? true if no further wait can change the answer
 
----@class sim.Question
+---@class sim.settling.Question
 ---@field first sim.Look the outcome before the wait
 ---@field look fun(): sim.Look
 ---@field is_decisive boolean true if the run's mark depends on the answer. Otherwise the wait only
@@ -154,7 +154,7 @@ end
 
 --- Waits until the outcome of a run is known. Raises a failure if the run ends meanwhile.
 ---@param run sim.Driver
----@param question sim.Question
+---@param question sim.settling.Question
 ---@return sim.Settled
 function settling.wait(run, question)
   local world, activity = run.world, watch_activity(run)
@@ -208,7 +208,7 @@ end
 --- Returns the fact that a run still fails after a wait.
 ---@param run sim.Driver
 ---@param settled sim.Settled
----@return sim.Wait
+---@return sim.LongerWait
 function settling.in_vain(run, settled)
   return { seconds = settling.seconds(run), is_real_time = not run.opts.engine.is_virtual or nil,
     busy = settled.ending == "bound" and settled.busy or nil }

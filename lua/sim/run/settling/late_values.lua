@@ -33,7 +33,7 @@ local timing = require "sim.record.timing"
 
 --- The result of the wait for late values.
 ---@class sim.Lateness
----@field wait sim.Wait
+---@field wait sim.LongerWait
 ---@field reads sim.Reads? the reads that lacked nothing, if the values have come
 ---@field checked sim.CheckedWorkload? the checker's result for those reads
 ---@field missed_seconds integer? the last look before them, in seconds since the load ended
@@ -74,7 +74,8 @@ local function read_again(run, history)
     run.history, run.round = own_history, own_round
   end })
   local keeps_all, last = extension.is_file(run.workload), history[#history]
-  run.history = table.move(history, 1, keeps_all and #history or run.before_final_count, 1, {})
+  local count = keeps_all and #history or assert(run.before_final_count)
+  run.history = table.move(history, 1, count, 1, {})
   run.round = keeps_all and (last and last.round or 1) + 1 or nil
   final_operations.perform(run, run.workers)
   return run.history

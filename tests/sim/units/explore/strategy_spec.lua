@@ -53,7 +53,7 @@ describe("the style of a seed", function()
   local RAFT, ECHO = "challenges/lin_kv.lua", "challenges/echo_1.lua"
 
   it("has only Maelstrom's faults in the small runs, and then all but kill and loss", function()
-    local plan = plan_of(RAFT)
+    local plan = plan_of(RAFT .. " durable=false")
     local last = 20
     while schedule.assignment(plan, last + 1).strategy.name == "small runs" do
       last = last + 1
@@ -66,7 +66,7 @@ describe("the style of a seed", function()
   end)
 
   it("has kills and slow disks for nodes that use a disk, and keeps given parameters", function()
-    assert_has(drawn_in(plan_of(RAFT .. " durable=true snapshot=7"), 25, 100),
+    assert_has(drawn_in(plan_of(RAFT .. " snapshot=7"), 25, 100),
       "kill sync-time snapshot=7", "snapshot=3")
     assert_has(drawn_in(plan_of(RAFT .. " durable=true --without kill"), 25, 100), "cut", "kill")
   end)
