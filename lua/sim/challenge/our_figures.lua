@@ -4,8 +4,8 @@
 return { [1] = {
   ["2"] = { servers = 0, median = 0, most = 0, unit = "answer" },
   ["3b"] = { servers = 2.92753623, median = 0, most = 0, unit = "stable everywhere" },
-  ["3c"] = { servers = 3.19323671, median = 2219, most = 9337, unit = "stable everywhere" },
-  ["3d"] = { servers = 1.32017982, median = 188, most = 418, unit = "stable everywhere" },
+  ["3c"] = { servers = 3.19806763, median = 2219, most = 9337, unit = "stable everywhere" },
+  ["3d"] = { servers = 1.32317682, median = 188, most = 418, unit = "stable everywhere" },
   ["3e"] = { servers = 0.367632368, median = 817, most = 1611, unit = "stable everywhere" },
   ["4"] = { servers = 0.0353535354, median = 0, most = 0, unit = "answer" },
   ["5b"] = { servers = 1.37767014, median = 0, most = 20.602, unit = "lag of polls" },

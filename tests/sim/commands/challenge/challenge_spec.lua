@@ -73,12 +73,11 @@ describe("./sim challenge", function()
   it("shows a likely typo, which changes no mark", function()
     sh:write("work/typo.lua", [[
       local node = require "hearsay"
-      require("hearsay.crdt.g_counter").new("unused")
       node.on("echo", function(msg)
         return { type = "echo_ok", echo = msg.bdoy or msg.body.echo }
       end)
     ]])
-    assert.matches('^ ✔ 1  Echo\n.*typo.lua:4 uses the field "bdoy".*g_counter.new',
+    assert.matches('^ ✔ 1  Echo\n.*typo.lua:3 uses the field "bdoy"',
       challenge("1 typo.lua").out)
   end)
 

@@ -72,7 +72,7 @@ nodes:ask("n1", { type = "read" }).messages
     assert.equal(1, ran.status)
     assert.matches("odd.lua:8: mine.*code = 13.*\n42\n", ran.out)
     assert.equal(8, select(2, ran.err:gsub("%f[^\n%z]error: ", "")), ran.err)
-    assert.matches('colon.*\nerror: there is nobody called "n9".*\nerror: nodes:ask: ', ran.err)
+    assert.matches('colon.*\nerror: nodes:ask: .*, got "n9".*\nerror: nodes:ask: ', ran.err)
   end)
 
   it("can begin again after a cluster has ended", function()

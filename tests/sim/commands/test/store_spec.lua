@@ -147,9 +147,11 @@ describe("./sim test stores", function()
       assert.matches(fingerprint, first("results.json"), 1, true)
       assert.not_matches(fingerprint, other("results.json"), 1, true)
       -- The printed command gives the same run again.
-      local command = shell.again(ran.out)
-      assert.matches(fingerprint, sh:run(command .. " --store " .. quote(sh:path("again"))).out, 1,
-        true)
+      local to_store = " --store " .. quote(sh:path("again"))
+      local command = shell.again(ran.out):gsub(" test", function(word)
+        return word .. to_store
+      end, 1)
+      assert.matches(fingerprint, sh:run(command).out, 1, true)
     end)
   end
 end)
