@@ -69,6 +69,7 @@ local relays = require "live.relay"
 local urls = require "sim.base.urls"
 
 local TICK = 0.05 -- seconds between two looks at all that is not a message
+local SAVE = 1 -- seconds that a program gets after ^C to save its state, if it takes live_stop
 local FLUSH = 1 -- seconds for the last messages to leave
 
 local Host = {}
@@ -132,6 +133,10 @@ end
 function Host:lose_program(why)
   local child = self.program.child
   self.relay.unanswered = 0
+  local unwritable = self.folder:why_unwritable() -- the program only sees that it has no folder
+  if unwritable then
+    self.log:say(unwritable .. ". A node that keeps data needs a writable working directory")
+  end
   if self.drain then
     child:kill()
   elseif self.opts.restart then
@@ -169,7 +174,9 @@ function Host:take_signals(now)
   if is_usr1 then
     self.program:pass_on_usr1()
   end
-  if is_int then
+  if is_int and self.program.takes_stop and not self.drain then
+    self.drain = drains.new(now, math.min(self.opts.drain, SAVE))
+  elseif is_int then
     self.is_over = true
   elseif is_term and self.drain then
     self.drain:hurry(now)

@@ -23,7 +23,7 @@ local node = {
       .. "programs also reach lin-kv, seq-kv, lww-kv and lin-tso.",
     "The node gets a folder of its own, such as store/live/demo/n0, and a script keeps its data "
       .. "there. Other programs find it in HEARSAY_DATA, or as {data} in their arguments.",
-    "SIGTERM drains the node, ^C ends it at once, and SIGUSR1 goes to the program.",
+    "SIGTERM drains the node, ^C ends it quickly, and SIGUSR1 goes to the program.",
   },
   examples = {
     { "one of three", "node --nodes 3 -- " .. program.node .. " challenges/broadcast_3e.lua" },

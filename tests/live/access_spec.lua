@@ -169,7 +169,7 @@ describe("a cluster of ./live", function()
     assert.equal("nats://127.0.0.1:" .. cluster.server.port,
       client:insist("n0", { type = "env" }).url)
     for _, command in ipairs({ "./live node --nats %s -- true", "./live status --nats=%s",
-      "./sim test -w echo --live %s/demo" }) do
+      "./live status %s", "./live ask %s n0 {}", "./sim test -w echo --live %s/demo" }) do
       local ran = sh:run(command:format(cluster.server.url))
       assert.equal(254, ran.status)
       assert.matches("into NATS_URL", (ran.err:gsub("%s+", " ")))

@@ -89,6 +89,12 @@ describe("the disk of a node of ./live", function()
     end)
   end
 
+  it("says why it cannot be written, if the script needs it", function()
+    local cluster = machines.cluster("needed", { nodes = 1, program = solution("lin_kv.lua") })
+    sh:run("mkdir -p needed/a; touch needed/a/store", { cwd = sh.folder })
+    cluster:boot("a"):said("A node that keeps data needs a writable working directory"):ended()
+  end)
+
   it("has synced parents, and a claim file that only a rename changes", function()
     if not os.execute("strace -o /dev/null true 2>/dev/null") then
       return pending("skipped: there is no strace")

@@ -125,10 +125,13 @@ function Follower:take(body)
   if not self:agrees(body) then
     return self:has_usable_part(body) and self:take_part(body)
   end
-  local changed = server.log:merge(body.prev_index, body.entries)
+  -- A sealed log (hearsay.raft.handover) still grows for this server's own requests.
+  local is_closed = server.is_sealed and not next(server.requests.open)
+  local entries = is_closed and {} or body.entries
+  local changed = server.log:merge(body.prev_index, entries)
   assert(not changed or changed > server.commit, "raft: a leader contradicts a committed entry")
-  server.requests:logged(body.entries)
-  local last = body.prev_index + #body.entries
+  server.requests:logged(entries)
+  local last = body.prev_index + #entries
   if last >= server.log.base then
     self.match = math.max(self.match or 0, last)
   end

@@ -159,6 +159,7 @@ local POLL_INTERVAL = 1 -- seconds
 ---@field rejoin raft.Rejoin Decides whether this server may vote after the loss of a disk.
 ---@field election raft.Election Runs the election timer, and answers candidates.
 ---@field follower raft.Follower Handles the leader's appends.
+---@field is_sealed? boolean The server is about to stop, and takes no more entries as a follower.
 ---@field status raft.Status Writes log lines, measures and health reports.
 local Server = {}
 Server.__index = Server

@@ -15,6 +15,7 @@ local program = require "cli.program"
 local sorted = require "hearsay.sorted"
 local system = require "sim.base.system"
 local tree = require "sim.program.tree"
+local urls = require "sim.base.urls"
 local workloads = require "sim.workloads"
 
 --- The fields of a command that the parser uses. The header of sim.commands describes the others.
@@ -171,7 +172,9 @@ end
 -- program as an argument, as in Maelstrom.
 local function take_word(opts, word, command, bin, has_bin_option)
   local operand = command.operand
-  if opts.merge or command.takes_words and opts.operand then
+  if not has_bin_option and word:find("^nats://.*@") then -- any other message would quote it
+    refuse("%s", select(2, urls.without_login(word)))
+  elseif opts.merge or command.takes_words and opts.operand then
     opts.args[#opts.args + 1] = word
   elseif operand and not opts.operand then
     opts.operand = word:match("^(.-)/*$")

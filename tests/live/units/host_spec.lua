@@ -144,6 +144,19 @@ describe("a host of live", function()
       return table.concat(input, " ")
     end
 
+    it("gives a program that takes live_stop a second after Ctrl-C, and no other", function()
+      world.modules["live.core"].signals = function() return false, true end
+      host.opts.drain, host.program.takes_stop = 9, true
+      host:take_signals(world.now)
+      assert.is_falsy(host.is_over)
+      assert.equal(world.now + 1, host.drain.ends_at)
+      host:take_signals(world.now)
+      assert.is_true(host.is_over)
+      host.is_over, host.drain, host.program.takes_stop = false, nil, nil
+      host:take_signals(world.now)
+      assert.is_true(host.is_over)
+    end)
+
     it("sends no new message to a program that has not asked for it", function()
       drain(false)
       assert.equal("init read", send("c1", { type = "read_ok" }))

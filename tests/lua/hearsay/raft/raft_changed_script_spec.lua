@@ -90,6 +90,32 @@ describe("a changed `apply` keeps the acknowledged balance", function()
     assert.equal(ALWAYS_RIGHT, new_bank(sh):roll(FEE))
   end)
 
+  it("if all nodes stop while clients write", function()
+    for seed = 1, 8 do
+      local bank, highest, is_open = new_bank(sh, { seed = seed }), 300, true
+      local function keep_writing(client, id)
+        client:request(id, { type = "deposit", amount = 100 }, 1, function(reply)
+          highest = math.max(highest, reply and reply.balance or 0)
+          if is_open and reply then
+            keep_writing(client, id)
+          end
+        end)
+      end
+      for _ = 1, 4 do
+        keep_writing(bank.nodes.cluster:client(), (bank:roles()))
+        bank.nodes:run(0.0013)
+      end
+      bank.nodes:run(0.05)
+      bank:stop(bank.ids)
+      is_open = false
+      bank:start(bank.ids, "fee = 100") -- so a deposit that is applied now adds nothing
+      bank.nodes:run(10)
+      local balances = bank:balances()
+      local balance = tonumber(balances:match("^(%d+) %1 %1$") or "0")
+      assert.is_true(highest > 300 and balance >= highest, ("%s of %d"):format(balances, highest))
+    end
+  end)
+
   for name, setup in pairs({ ["three nodes"] = {}, ["nodes with a timer"] = { edit = "ticks = 1" },
     ["one node"] = { nodes = 1 }, ["one node with 300 kB"] = { nodes = 1, rows = 12000 } }) do
     local right = setup.nodes and "300" or RIGHT
