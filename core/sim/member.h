@@ -116,6 +116,7 @@ struct member {
   enum member_warning warning_kind;
   struct member_note *notes;        /* the newest */
   uint64_t sync_count, stall_count; /* of a program in virtual time */
+  uint64_t uncaught_count;          /* the errors that its script has not caught */
   uint64_t turn_count;              /* how often its program or script has run */
   uint64_t lost_writes;             /* of its disk, in power failures */
   int is_short_of_memory; /* see world:low_memory. Errors in its log are excused meanwhile */

@@ -206,7 +206,9 @@ local function check(self)
       warn(self, id .. ": " .. format.clean(warning))
     end
     local _, first = crashes.find(news)
-    if first then
+    local uncaught = first and self.world:activity(id).uncaught -- a script may log a caught error
+    if uncaught and uncaught > (self.uncaught[id] or 0) then
+      self.uncaught[id] = uncaught
       self.on_mistake(("script error on %s: %s"):format(id, format.clean(first)))
     end
   end
@@ -391,6 +393,7 @@ function testing.start(script, options)
     is_strict = options.strict ~= false,
     on_mistake = fail, -- gets the text of a node's mistake; the console only prints it
     has_warned = {}, checked_bytes = {}, -- of each node's log
+    uncaught = {}, -- how many errors of each node were reported
   }, Nodes)
   self.world:journal() -- turns it on
   if options.init ~= false then

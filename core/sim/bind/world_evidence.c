@@ -249,12 +249,14 @@ static int notes(lua_State *L)
  * @tparam string id
  * @treturn table `syncs`: how often it synced its disk. `stalls`: how often one of its threads was
  *   stalled. `turns`: how often its program or script was run. `timeouts`: how many requests of its
- *   script have timed out since the node last started */
+ *   script have timed out since the node last started. `uncaught`: how many errors its script has
+ *   raised and not caught */
 static int activity(lua_State *L)
 {
   struct member *m = world_check_node(L);
   const struct disk *d = member_disk(m);
-  lua_createtable(L, 0, 3);
+  lua_createtable(L, 0, 5);
+  set_integer(L, "uncaught", m->uncaught_count);
   set_integer(L, "turns", m->turn_count);
   set_integer(L, "syncs", d != NULL ? d->syncs : m->sync_count);
   set_integer(L, "stalls", m->stall_count);

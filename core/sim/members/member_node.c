@@ -92,6 +92,7 @@ static void uncaught(void *ctx)
     m->failed_task.length = 0;
     (void)task_dump_current(v->node, &m->failed_task); /* out of memory only costs the evidence */
   }
+  m->uncaught_count++;
   (void)world_excuse(m);
 }
 

@@ -48,7 +48,8 @@ local function run_once(task, describe, number, data)
     return machine.wait(0) and { problem = message, status = status }
       or { interrupted = true } -- while its nodes started
   end
-  local ended_late = not machine.wait(0) or nil -- ^C may have struck its nodes or its checker
+  -- ^C may have struck its nodes or its checker.
+  local ended_late = not (run.was_judged_undisturbed or machine.wait(0)) or nil
   local outcome = task.summarize(run, data, number)
   outcome.ended_late = ended_late
   outcome.interrupted, outcome.command = run.interrupted, outcome.command or run.command

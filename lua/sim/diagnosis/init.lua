@@ -118,8 +118,10 @@ local function collect_warnings(run)
   for _, id in ipairs(run.opts.nodes) do
     local log = world:log(id)
     local count, first = crashes.find(world:unexcused_log(id))
-    -- a real server also logs errors that it has handled, so its errors only get a warning
-    if count > 0 and run.opts.engine.server then
+    -- An error that may have been handled only gets a remark. That is any error of a real server.
+    local has_ended_run = run.problems[1] ~= nil
+    if count > 0 and (run.opts.engine.server
+      or not (has_ended_run or script_errors.is_proven(run, id))) then
       warnings.add(list, "logged errors", id, nil, first, count)
     elseif count > 0 then
       script_errors.add(run, id, assert(first), count)

@@ -68,7 +68,7 @@ function spec_hints.find(cluster, start_us)
     opts = { engine = engines.lua, program = { words = cluster.opts.command } } }
   for _, id in ipairs(cluster.nodes) do
     local count, first = crashes.find(world:log(id))
-    if first then
+    if first and world:activity(id).uncaught > 0 then
       script_errors.add(run, id, first, count)
     end
   end

@@ -112,6 +112,15 @@ function crashes.find(log)
   return #reports, reports[1] and describe(reports[1], lines)
 end
 
+--- Returns whether the runtime of a program says in its log that an error was not caught.
+---@param log string
+---@return boolean
+function crashes.says_uncaught(log)
+  return lists.find(require("sim.program.languages").collect("uncaught"), function(text)
+    return log:find(text, 1, true)
+  end) ~= nil
+end
+
 --- Returns whether any error in the log of a program passes a test.
 ---@param log string
 ---@param test fun(error: string): boolean gets each error in the form that `find` returns

@@ -114,7 +114,7 @@ return {
     meaning = "a node did not answer at its start" },
   { code = "script error", class = "crash", mark = "OVERLOOKED",
     except = { strict = "INVALID", latency = "DEFECT", lenient = "DEFECT" },
-    meaning = "a node logged an uncaught error; a server's log does not count" },
+    meaning = "a node had an uncaught error; a server's log does not count" },
   { code = "slow reply", class = "hang", mark = "SAME",
     except = { slowed = "DOUBT", latency = "VALID" },
     meaning = "the run fails only because a client gave up on a reply" },

@@ -258,7 +258,7 @@ function a_world:notes(id, kind) end
 
 ---Counts what a node has done so far.
 ---@param id string
----@return table # `syncs`: how often it synced its disk. `stalls`: how often one of its threads was stalled. `turns`: how often its program or script was run. `timeouts`: how many requests of its script have timed out since the node last started
+---@return table # `syncs`: how often it synced its disk. `stalls`: how often one of its threads was stalled. `turns`: how often its program or script was run. `timeouts`: how many requests of its script have timed out since the node last started. `uncaught`: how many errors its script has raised and not caught
 function a_world:activity(id) end
 
 ---Returns the simulator's work so far, as a cost computed from its events and message bytes.

@@ -21,6 +21,7 @@ local system = require "sim.base.system"
 ---@field tools sim.Tool[]? the language's build tools, such as Maven
 ---@field is_entry? fun(path: string): boolean returns false for a script that the search must skip
 ---@field crashes table[]? the formats of crash reports in a log; see sim.program.crashes
+---@field uncaught string[]? texts that a runtime logs only with an error that nobody caught
 ---@field lacks string[]? patterns for the error of a program that lacks a package or a command
 ---@field caches sim.Cache[]? where the language's runtimes cache files, other than under .cache
 ---@field compiler string? the command that must be installed

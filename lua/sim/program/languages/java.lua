@@ -54,5 +54,6 @@ return {
   caches = { { pattern = "/hsperfdata_" } },
   lacks = { "NoClassDefFoundError", "ClassNotFoundException", "Could not find or load main class ",
     "Unable to initialize main class ", "Unable to access jarfile ", "LinkageError occurred " },
-  crashes = { { "^Exception in thread ", "here", traces.java } },
+  uncaught = { "Exception in thread " },
+  crashes = { { '^Exception in thread "', "here", traces.java } },
 }

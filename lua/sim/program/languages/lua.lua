@@ -7,5 +7,6 @@ local traces = require "sim.program.traces"
 return {
   name = "Lua",
   interpreters = { lua = function() return assert(program.words("node")) end },
+  uncaught = { "\n\t> ", "traceback:\n\tin the handler of " },
   crashes = { { "^stack traceback:$", "before", caller = traces.own_lua } },
 }

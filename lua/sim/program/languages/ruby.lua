@@ -7,6 +7,7 @@ return {
   name = "Ruby",
   interpreters = { rb = { "ruby" } },
   lacks = { "cannot load such file %-%- [^./]", "^ruby: No such file", "Bundler::GemNotFound" },
+  uncaught = { "terminated with exception" },
   crashes = { { "^%S+:%d+:in .*: .* %(%u[%w:]*%)$", "here", traces.ruby },
     { "%.rb:%d+: syntax error", "here", traces.ruby } },
 }

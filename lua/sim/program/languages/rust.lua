@@ -54,6 +54,7 @@ local rust = {
   download_errors = { "error: failed to download", "\n +download of %S+ failed",
     "\n +failed to fetch", "\n +failed to clone", "you're using offline mode",
     "requires rustc %d" },
+  uncaught = { " panicked at " },
   crashes = { { "^thread .* panicked at .*:$", "after", traces.rust },
     { "^thread .* panicked at ", "here", traces.rust } },
   wasm_needs = "Rust's target wasm32-wasip1 (rustup target add wasm32-wasip1)",

@@ -12,6 +12,7 @@ local timing = require "sim.record.timing"
 ---@class sim.Look
 ---@field is_good boolean
 ---@field extent integer? how much is wrong; a failure whose extent changes is still changing
+---@field has_advanced boolean? true if the failure has changed in another way since the last look
 ---@field is_read boolean? true if the next look reads from the nodes. Time alone can change what a
 ---   read shows, as when a cache expires
 ---@field is_last boolean? true if no further wait can change the answer
@@ -195,7 +196,7 @@ function settling.wait(run, question)
         and has_no_timers(run)
       looks_work = looks_work + (last.is_read and #run.history or 0) -- the checker's cost
       local look = question.look()
-      if look.is_good ~= last.is_good or look.extent ~= last.extent then
+      if look.is_good ~= last.is_good or look.extent ~= last.extent or look.has_advanced then
         changed_us, counts = run:time_us(), world:counts()
       end
       last = look

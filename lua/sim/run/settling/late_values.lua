@@ -20,6 +20,7 @@ local lists = require "sim.base.lists"
 local own_workload = require "sim.run.settling.own_workload"
 local records = require "sim.record"
 local results = require "sim.run.results"
+local script_errors = require "sim.diagnosis.script_errors"
 local settling = require "sim.run.settling"
 local stale = require "sim.services.stale"
 local timing = require "sim.record.timing"
@@ -160,7 +161,7 @@ end
 local function script_error(run)
   for _, id in ipairs(run.opts.nodes) do
     local count, first = crashes.find(run.world:unexcused_log(id))
-    if count > 0 then
+    if count > 0 and script_errors.is_proven(run, id) then
       return ("script error on %s: %s"):format(id, first)
     end
   end
@@ -179,6 +180,7 @@ function late_values.after_verdict(run, record)
   if not lacking then
     return
   end
+  record.was_judged_undisturbed = not interrupts.is_pending()
   local checked = { result = record.results.workload, details = record.details.workload }
   local lateness, message = failure.catch(wait, run, checked, lacking)
   local crash = message or script_error(run)

@@ -14,6 +14,7 @@ local pending = require "sim.diagnosis.pending"
 local results = require "sim.run.results"
 local settling = require "sim.run.settling"
 local timing = require "sim.record.timing"
+local value = require "sim.base.value"
 local warnings = require "sim.base.warnings"
 
 local own_workload = {}
@@ -84,14 +85,42 @@ local function look_at(run, checked, behind, has_read_again)
     extent = not is_good and settling.extent(checked.result) or nil }
 end
 
+-- Returns a function that tells whether the services have got a request unlike all earlier ones
+-- since its last call. Repeats and polls are no such requests.
+---@param run sim.Driver
+---@return fun(): boolean
+local function watch_requests(run)
+  local is_known, counts = {}, {}
+  return function()
+    local has_new = false
+    for name, service in pairs(run.cluster.services or {}) do
+      for at = (counts[name] or 0) + 1, #service.received do
+        local fields = {}
+        for key, field in pairs(service.received[at].body) do
+          fields[key] = key ~= "msg_id" and field or nil
+        end
+        local text = name .. value.text(fields)
+        has_new, is_known[text] = has_new or not is_known[text], true
+      end
+      counts[name] = #service.received
+    end
+    return has_new
+  end
+end
+
 -- Returns the function that looks at a run again, given its first look.
+--
+-- A checker may report only its first error. So a failure also counts as changing while new
+-- requests change its errors, as those of an outbox do that is still being emptied.
 ---@param run sim.Driver
 ---@param last sim.Look
+---@param errors any the checker's errors at that look
 ---@return fun(): sim.Look
-local function looker(run, last)
-  local calls, has_read_again = calls_of(run), false
+local function looker(run, last, errors)
+  local calls, has_read_again, has_new_request = calls_of(run), false, watch_requests(run)
   return function()
     local confirms = last.is_read and last.is_good
+    last.has_advanced = nil
     if last.is_read then
       run.round, has_read_again = (run.round or 1) + 1, true
       final_operations.perform(run, run.workers)
@@ -99,7 +128,11 @@ local function looker(run, last)
       return last
     end
     calls = calls_of(run)
-    last = look_at(run, check(run), is_behind(run), has_read_again)
+    local checked = check(run)
+    last = look_at(run, checked, is_behind(run), has_read_again)
+    last.has_advanced = not last.is_good and has_new_request()
+      and not value.equal(checked.result.errors, errors)
+    errors = checked.result.errors
     last.is_last = last.is_last or confirms and not last.is_good
     return last
   end
@@ -109,13 +142,14 @@ end
 ---@param run sim.Driver
 ---@param first sim.Look
 ---@param behind boolean?
-local function wait(run, first, behind)
+---@param errors any the checker's errors at the first look
+local function wait(run, first, behind, errors)
   local history, round, duration_us = run.history, run.round, run.duration_us
   local may_be_late = run.cluster.services ~= nil or behind == true or timing.had_long_outage(run)
   run.history = lists.append({}, history)
   run.duration_us = nil -- a failure during the wait ends the run at its own time
   local settled = settling.wait(run,
-    { first = first, look = looker(run, first), is_decisive = may_be_late })
+    { first = first, look = looker(run, first, errors), is_decisive = may_be_late })
   run.uncounted = { from = settled.counts, to = run.world:counts() }
   if not settled.last.is_good then
     run.history, run.round = history, round
@@ -151,7 +185,7 @@ function own_workload.settle(run)
   local first = look_at(run, checked, behind, false)
   local has_missed_deadline = run.opts.quiet_time and not first.is_good
   if not (first.is_last or has_missed_deadline) then
-    wait(run, first, behind)
+    wait(run, first, behind, checked.result.errors)
   elseif not has_services then
     run.checked = checked
   end

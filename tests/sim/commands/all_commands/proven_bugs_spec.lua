@@ -79,6 +79,51 @@ it("an error that a script returns or raises on purpose is no bug", function()
   assert.same({ 0, "VALID" }, { ran.status, json.decode(ran.out)["verdict-record"].mark })
 end)
 
+describe("the traceback of an error that a program has caught", function()
+  local function mark_of(words)
+    local ran = sim("test -w echo --time-limit 1 --node-count 1 --no-report --json " .. words)
+    local results = json.decode(ran.out)
+    assert.matches("the cache is cold", ran.out)
+    return results["verdict-record"].mark
+  end
+
+  it("is no bug of a script, in a run or in a spec", function()
+    sh:write("caught.lua", [[local node = require "hearsay"
+      node.on("echo", function(msg)
+        node.log("%s", select(2, xpcall(error, debug.traceback, "the cache is cold")))
+        return { type = "echo_ok", echo = msg.body.echo }
+      end)]])
+    assert.equal("VALID", mark_of("caught.lua"))
+    sh:write("caught_spec.lua", [[it("echoes", function()
+      local nodes = require("hearsay.testing").start("caught.lua")
+      assert.equal(1, nodes:ask("n0", { type = "echo", echo = 1 }).echo)
+    end)]])
+    assert.equal(0, sim("test caught_spec.lua").status)
+  end)
+
+  it("is a bug of another program only with a further proof", function()
+    sh:write("caught.py", [[
+import json, sys, threading, traceback
+def fail(): raise KeyError("the cache is cold")
+for line in sys.stdin:
+    msg = json.loads(line)
+    reply = {**msg["body"], "type": msg["body"]["type"] + "_ok"}
+    reply["in_reply_to"] = reply.pop("msg_id")
+    if sys.argv[1] == "thread":
+        threading.Thread(target=fail).start()
+    else:
+        try: fail()
+        except KeyError: traceback.print_exc()
+    if sys.argv[1] == "crash" and reply["in_reply_to"] == 2:
+        reply = {"type": "error", "code": 13, "in_reply_to": 2}
+    print(json.dumps({"src": msg["dest"], "dest": msg["src"], "body": reply}), flush=True)
+]])
+    for how, mark in pairs({ caught = "VALID", thread = "INVALID", crash = "INVALID" }) do
+      assert.equal(mark, mark_of(("--bin 'python3 caught.py %s' --rate 20"):format(how)), how)
+    end
+  end)
+end)
+
 it("a node that lacks values fails, although its final read is not the last", function()
   write_broadcast("misses.lua", { takes_copy = 'node.id ~= "n2"', on_timer = "send(values)" })
   local ran = sim("challenge 3c misses.lua --seeds 1")

@@ -61,6 +61,8 @@ describe("a spec that is given to test", function()
     own:write("echo.lua", shell.read("challenges/echo_1.lua"))
     local ran = own:run(own.root .. "/sim test .", { cwd = own.folder })
     assert.same({ 1, #specs .. " failures" }, { ran.status, ran.out:match("%d+ failures") })
+    ran = own:run(own.root .. "/sim test . --verbose", { cwd = own.folder })
+    assert.same({ 254, "specs take only" }, { ran.status, ran.err:match("specs take only") })
     ran = own:run(own.root .. "/sim test . -w echo --time-limit 1 --no-report",
       { cwd = own.folder })
     assert.equal(0, ran.status)

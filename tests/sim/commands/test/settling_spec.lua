@@ -70,6 +70,19 @@ describe("a run with a service", function()
     assert.same({ "user9 got 0 mails" }, test(node_with(OUTBOX:format("user9"))).workload.errors)
   end)
 
+  it("waits for a slow outbox although the checker reports only its first error", function()
+    sh:write("first.lua", [[local workload = dofile("signups.lua")
+      local check = workload.check
+      function workload.check(...)
+        local result = check(...)
+        return { ["valid?"] = result["valid?"], errors = { result.errors[1] } }
+      end
+      return workload]])
+    local program = node_with(BUSY:format(10, "nobody") .. "node.every(0.01, function() end)")
+    assert.equal("VALID",
+      test(program:gsub("signups", "first") .. " --node-count 1 --rate 20")[KEY].mark)
+  end)
+
   it("ends at the deadline of --quiet-time if it fails then", function()
     assert.equal("history", test(node_with(OUTBOX:format("nobody")) .. " --quiet-time 1")[KEY].kind)
     assert.equal("VALID", test(node_with(OUTBOX:format("nobody")) .. " --quiet-time 9")[KEY].mark)
