@@ -58,7 +58,7 @@ end
 
 --- Whether the errors in a node's log are sure to be bugs, since a correct program may also log an
 --- error that it has caught. For a script, the core knows. For another program, the proof is that
---- its runtime says so, or that a client got error 13 from it, or no reply although no fault was on.
+--- its runtime says so, or that a client got error 13 from it, or no reply before any fault.
 ---@param run sim.Run a run whose world has not been closed yet
 ---@param id string
 ---@return boolean
