@@ -22,19 +22,15 @@ local function look_up(index, object, key)
   return index and index[key]
 end
 
--- Sets a field that an object lacks, as the metamethod `newindex` would.
----@param newindex any a table, a function or nil
+-- Sets a field that an object lacks, unless it has the wrong spelling.
 ---@param object table
 ---@param key any
 ---@param value any
-local function store(newindex, object, key, value)
-  if type(newindex) == "function" then
-    newindex(object, key, value)
-  elseif newindex then
-    newindex[key] = value
-  else
-    rawset(object, key, value)
+local function store(object, key, value)
+  if key == WRONG then
+    refuse()
   end
+  rawset(object, key, value)
 end
 
 --- Guards an object of the library.
@@ -58,12 +54,7 @@ function spelling.guard(object, watcher)
     __hearsay_data = false,
     __hearsay_watch = watcher and true,
     __index = setmetatable({}, { __index = find }),
-    __newindex = function(_, key, value)
-      if key == WRONG then
-        refuse()
-      end
-      rawset(object, key, value)
-    end,
+    __newindex = store,
   })
 end
 
@@ -71,29 +62,28 @@ end
 --- metatable, so the object keeps its class, and other objects of that class are not affected. If
 --- the policy's `start` has set `neighbors`, the field belongs to the policy. That is refused only
 --- if the policy would then miss its graph.
+---
+--- We add no field to a user's class. So if the object has one, setting `neighbors` raises only at
+--- the next call of a method.
 ---@param object table
 ---@param has_graph boolean whether the library will set `neighbours`
 ---@return table object
 function spelling.guard_own(object, has_graph)
-  if has_graph and rawget(object, WRONG) ~= nil then
+  local is_policys = rawget(object, WRONG) ~= nil
+  if has_graph and is_policys then
     refuse()
   end
-  local class = getmetatable(object) or getmetatable(setmetatable(object, {}))
+  local class = getmetatable(object) or getmetatable(setmetatable(object, { __newindex = store }))
   if type(class) ~= "table" then -- the policy hides its metatable
     return object
   end
-  local index, newindex = rawget(class, "__index"), rawget(class, "__newindex")
+  local index = rawget(class, "__index")
   rawset(class, "__index", function(self, key)
-    if key == WRONG and rawequal(self, object) then
+    local was_set = not is_policys and rawget(object, WRONG) ~= nil
+    if rawequal(self, object) and (key == WRONG or was_set) then
       refuse()
     end
     return look_up(index, self, key)
-  end)
-  rawset(class, "__newindex", function(self, key, value)
-    if key == WRONG and rawequal(self, object) then
-      refuse()
-    end
-    store(newindex, self, key, value)
   end)
   return object
 end

@@ -32,6 +32,7 @@ local timing = require "sim.record.timing"
 
 ---@class sim.Settled
 ---@field last sim.Look
+---@field has_passed boolean whether any look was good
 ---@field ending sim.Ending
 ---@field changed_us integer when a look last showed a change, since the load began
 ---@field counts table the world's message counts at that time
@@ -61,10 +62,10 @@ local FOR_PASS = { seconds = 60, firings = 2, paid_seconds = 600,
 local FOR_FAILURE = { seconds = 300, firings = timers.FIRINGS, paid_seconds = timers.MAX,
   spare = function(work) return math.max(50000, 2 * work) end }
 
--- Whether no node has a timer or a time-out. Only a script shows that.
+--- Whether no node has a timer or a time-out. Only a script shows that.
 ---@param run sim.Driver
 ---@return boolean
-local function has_no_timers(run)
+function settling.has_no_timers(run)
   return not lists.find(run.opts.nodes, function(id)
     return not run.layout:engine_of(id).is_script
       or lists.find((select(3, run.world:timers(id))), function(wait) return wait.left_us end)
@@ -161,7 +162,7 @@ function settling.wait(run, question)
   local world, activity = run.world, watch_activity(run)
   local began_us, began_work, timer = run:time_us(), world:node_work(), 0
   local last, changed_us, counts = question.first, began_us, world:counts()
-  local is_at_rest, looks_work = false, 0
+  local is_at_rest, has_passed, looks_work = false, last.is_good, 0
   local deadlines_us = lists.map(question.deadlines or {}, function(seconds)
     return math.floor((run.opts.time_limit + seconds) * 1e6)
   end)
@@ -193,17 +194,17 @@ function settling.wait(run, question)
         { step_end_us, paid_us, end_us, spent_us, table.unpack(deadlines_us) })
       run:wait((until_us - now_us) / 1e6, work + left)
       is_at_rest = until_us - now_us >= step_us(run, last, 0) and world:node_work() == work
-        and has_no_timers(run)
+        and settling.has_no_timers(run)
       looks_work = looks_work + (last.is_read and #run.history or 0) -- the checker's cost
       local look = question.look()
       if look.is_good ~= last.is_good or look.extent ~= last.extent or look.has_advanced then
         changed_us, counts = run:time_us(), world:counts()
       end
-      last = look
+      last, has_passed = look, has_passed or look.is_good
     end
   end
   return { last = last, ending = ending, changed_us = changed_us, counts = counts,
-    busy = activity() }
+    has_passed = has_passed, busy = activity() }
 end
 
 --- Returns the fact that a run still fails after a wait.

@@ -2,8 +2,8 @@
 --- word. They may call a declared service late, or show a value late.
 ---
 --- While the checker fails, the final operations are repeated. The repeats stay in the history only
---- if the run passes with them. With --quiet-time the user has set a deadline, so a run that fails
---- at that time gets no more. A run in real time waits only while it fails.
+--- if the run passes with them. With --quiet-time the user has set a deadline, so the run is judged
+--- at that time. A run in real time waits only while it fails.
 
 local declared = require "sim.services.declared"
 local extension = require "sim.base.extension"
@@ -108,6 +108,12 @@ local function watch_requests(run)
   end
 end
 
+---@param run sim.Driver
+local function read_again(run)
+  run.round = (run.round or 1) + 1
+  final_operations.perform(run, run.workers)
+end
+
 -- Returns the function that looks at a run again, given its first look.
 --
 -- A checker may report only its first error. So a failure also counts as changing while new
@@ -122,13 +128,18 @@ local function looker(run, last, errors)
     local confirms = last.is_read and last.is_good
     last.has_advanced = nil
     if last.is_read then
-      run.round, has_read_again = (run.round or 1) + 1, true
-      final_operations.perform(run, run.workers)
+      has_read_again = true
+      read_again(run)
     elseif calls_of(run) == calls then
       return last
     end
-    calls = calls_of(run)
     local checked = check(run)
+    -- The checker may compare the final reads with a service's state, which has changed since.
+    if checked.result["valid?"] == false and not last.is_read and own_workload.reads_again(run) then
+      read_again(run)
+      checked = check(run)
+    end
+    calls = calls_of(run)
     last = look_at(run, checked, is_behind(run), has_read_again)
     last.has_advanced = not last.is_good and has_new_request()
       and not value.equal(checked.result.errors, errors)
@@ -162,7 +173,12 @@ local function wait(run, first, behind, errors)
     warn_of_late_calls(run, "the nodes are too busy to simulate until all their timers have fired")
   end
   local last_op = run.history[#run.history]
-  if #run.history > #history and not warnings.find(run.warnings, "late values") then
+  if run.cluster.services and settled.has_passed and not settled.last.is_good then
+    warnings.add(run.warnings, "later calls", "the services", nil,
+      "the checker passed, and failed after later calls. If those are right, end the run earlier "
+        .. "with --quiet-time")
+  elseif not first.is_good and #run.history > #history
+    and not warnings.find(run.warnings, "late values") then
     warnings.add(run.warnings, "late values", "the final reads", nil,
       ("they passed only %.0f s after the load. To set a deadline, use --quiet-time"):format(
         settled.changed_us / 1e6 - run.opts.time_limit))
@@ -183,11 +199,12 @@ function own_workload.settle(run)
   end
   local checked, behind = check(run), is_behind(run)
   local first = look_at(run, checked, behind, false)
-  local has_missed_deadline = run.opts.quiet_time and not first.is_good
-  if not (first.is_last or has_missed_deadline) then
+  if not (first.is_last or run.opts.quiet_time) then
     wait(run, first, behind, checked.result.errors)
   elseif not has_services then
     run.checked = checked
+  elseif run.opts.quiet_time and first.is_good and not settling.has_no_timers(run) then
+    warn_of_late_calls(run, "the nodes may still have timers at the deadline")
   end
   if has_services and not (run.opts.engine.is_virtual or run.opts.quiet_time or run.settled) then
     warn_of_late_calls(run, "a run in real time does not wait for them once it passes")

@@ -11,7 +11,7 @@ local script_errors = require "sim.diagnosis.script_errors"
 
 -- The kinds of warnings that do not indicate a bug, and so are shown as remarks.
 local REMARKS = { "idle faults", "lower rate", "checks off", "logged errors", "late values",
-  "slow start" }
+  "later calls", "slow start" }
 -- The remarks that say that a run tested less than was asked for, which no failure needs.
 local SHORTFALLS = { "idle faults", "lower rate" }
 local FROM_LOGS = { "script errors", "logged errors", "restarts", "exits", "crashes",

@@ -35,7 +35,9 @@ for name, script in pairs({
   describe(name, function()
     it("refuses to read and to set neighbors", function()
       assert.matches(REFUSAL, result_of(script, "return it.neighbors"))
-      assert.matches(REFUSAL, result_of(script, 'it.neighbors = { "n2" }'))
+      -- An object of the user's own class raises only when a method is looked up.
+      local use = name:find("user's") and " return it.add" or ""
+      assert.matches(REFUSAL, result_of(script, 'it.neighbors = { "n2" }' .. use))
     end)
 
     it("takes other fields", function()

@@ -88,9 +88,36 @@ describe("a run with a service", function()
     assert.equal("VALID", test(node_with(OUTBOX:format("nobody")) .. " --quiet-time 9")[KEY].mark)
   end)
 
-  it("finds a second call that comes minutes later, also after a deadline", function()
-    for _, deadline in ipairs({ "", " --quiet-time 5" }) do
-      assert.equal("user1 got 2 mails", test(node_with(DUPLICATES) .. deadline).workload.errors[1])
+  it("finds a second call that comes minutes later, or says that a deadline hides it", function()
+    local found = test(node_with(DUPLICATES))
+    assert.same({ "user1 got 2 mails", "later calls" },
+      { found.workload.errors[1], found.warnings[1].kind })
+    found = test(node_with(DUPLICATES) .. " --quiet-time 5")
+    assert.same({ "VALID", "checks off" }, { found[KEY].mark, found.warnings[1].kind })
+  end)
+
+  it("compares a service's state only with fresh final reads", function()
+    sh:write("meter.lua", [[local node, count = require "hearsay", 0
+      node.on("read", function() return { type = "read_ok", value = count } end)
+      node.every(30, function()
+        node.send("bank", { type = "charge" })
+        count = count + 1
+      end)]])
+    sh:write("charges.lua", [[local workloads = require "sim.workloads"
+      return {
+        services = { workloads.service("bank", { count = 0 }, function(_, state)
+          state.count = state.count + 1
+        end) },
+        operations = { read = { reply = { value = require("sim.base.schema").integer } } },
+        generator = function() return function() return "read" end end,
+        final = workloads.once("read"),
+        check = function(history, opts)
+          return { ["valid?"] = history[#history].result == opts.services.bank.state.count }
+        end }]])
+    for _, deadline in ipairs({ "", " --quiet-time 10" }) do
+      local found = test("meter.lua -w charges.lua --node-count 1" .. deadline)
+      assert.equal("VALID", found[KEY].mark)
+      assert.not_matches("late values", json.encode(found.warnings))
     end
   end)
 
