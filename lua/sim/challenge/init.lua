@@ -300,7 +300,7 @@ function grade.of(state)
   local is_passed = #passed == #attempts and not failed[1]
   local worst = failed[1]
   for _, attempt in ipairs(failed) do
-    worst = marks.is_worse(attempt.account.mark, worst.account.mark) and attempt or worst
+    worst = marks.is_worse(attempt.account.mark, assert(worst).account.mark) and attempt or worst
   end
   local result = { task = task, bin = bin, opts = state.opts, attempts = attempts,
     is_reduced = state.is_reduced, ours = state.ours, faulty = state.faulty,

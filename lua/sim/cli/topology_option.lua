@@ -23,6 +23,7 @@ local function keeps_graph(run)
   if not has_started then
     return false
   end
+  ---@diagnostic disable-next-line: undefined-field -- it is private, so the types leave it out
   local world <close> = nodes.world
   return not declared.is_set_aside(declared.of(world))
 end

@@ -225,7 +225,7 @@ function accounts.words(account, is_short)
 end
 
 --- Returns the result as one line, such as "INVALID: 3 values lost".
----@param result sim.Account|sim.Verdict
+---@param result sim.Account|sim.Verdict|{valid: any, headline: string}
 ---@return string
 function accounts.line(result)
   return marks.word(result.valid) .. ": " .. result.headline
