@@ -21,6 +21,7 @@ local maelstrom_start = require "sim.options.maelstrom_start"
 local marks = require "sim.verdict.marks"
 local next_step = require "sim.show.next_step"
 local one_screen = require "sim.show.one_screen"
+local option_table = require "sim.options.table"
 local pages = require "sim.show.page"
 local profile = require "sim.show.profile"
 local program = require "cli.program"
@@ -197,7 +198,7 @@ end
 
 --- Runs several specs, if the arguments name nothing else.
 function test.shortcut(args)
-  local paths, busteds = busted.find(args)
+  local paths, busteds = busted.find(args, option_table.describes_run(args))
   return paths and busted.run(paths, busteds or {})
 end
 

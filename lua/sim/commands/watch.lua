@@ -19,6 +19,7 @@ local last_run = require "sim.store.last_run"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local next_step = require "sim.show.next_step"
+local option_table = require "sim.options.table"
 local options = require "sim.options"
 local pages = require "sim.show.page"
 local printer = require "sim.options.printer"
@@ -187,7 +188,7 @@ end
 
 --- Watches several specs, if the arguments name nothing else.
 function watch.shortcut(args)
-  local paths = busted.find(args)
+  local paths = busted.find(args, option_table.describes_run(args))
   return paths and spec_runs.watch(paths, args)
 end
 

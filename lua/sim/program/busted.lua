@@ -72,23 +72,12 @@ function busted.is_run_of_spec(run)
   return run.engine.is_script and busted.is_spec(run.program.words[1], run.args)
 end
 
----@param word string
----@return boolean
-local function is_option_of_run(word)
-  local flag = word:match("^[^=]*")
-  return flag == "--challenge" or lists.find(require("sim.options.table").of_run, function(option)
-    return flag == "--" .. option.name or option.short and word:sub(1, 2) == "-" .. option.short
-  end) ~= nil
-end
-
--- Returns whether a command line gives the options of a run to a folder that holds a program. The
--- user then means that program, and gets a note about the specs.
+-- Returns whether a folder that is given the options of a run holds a program. The user then means
+-- that program, and gets a note about the specs.
 ---@param folder string
----@param words string[]
 ---@return boolean
-local function names_program(folder, words)
-  if not (system.is_folder(folder) and lists.find(words, is_option_of_run)
-    and require("sim.program.find.search").programs(folder)[1]) then
+local function names_program(folder)
+  if not (system.is_folder(folder) and require("sim.program.find.search").programs(folder)[1]) then
     return false
   end
   io.stderr:write(("hearsay: the specs in %s do not run, since they take no options\n")
@@ -99,9 +88,10 @@ end
 --- Parses a command line that names several specs, or folders of specs. Busted itself chooses the
 --- specs in a folder, and all of them if the argument is .busted.
 ---@param words string[]
+---@param describes_run boolean whether the words include an option of a run
 ---@return string[]? paths # the specs; nil if the command line is not of this kind
 ---@return string[]? args # the arguments for busted
-function busted.find(words)
+function busted.find(words, describes_run)
   if words[1] == ".busted" and (words[2] or "--") == "--" then
     return {}, { table.unpack(words, 3) }
   end
@@ -120,7 +110,7 @@ function busted.find(words)
   end
   local has_options = (words[at] or "--") ~= "--"
   if at == 1 or at == 2 and paths[1] == words[1] or lists.contains(words, "--help")
-    or at == 2 and has_options and names_program(words[1], words) then
+    or at == 2 and has_options and describes_run and names_program(words[1]) then
     return nil
   end
   failure.need(not has_options,
