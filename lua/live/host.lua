@@ -210,6 +210,7 @@ function Host:tick(now)
   if self.lease.is_valid then
     self.keeper:tick(now, self.folder)
     self.peers:tick(now, self.lease.epoch, self.folder)
+    self.folder:lock() -- a host that wanted the same id may have had the lock when we claimed it
     local _, why = self.folder:write_claim(self.claim.disk, self.claim.bucket_id)
     if why then
       self.log:say(why)

@@ -391,8 +391,8 @@ function Machine:replay()
     return self:has_replay() and self:is_usable() and self.applied < server.log.history.applied
   end
   if goes_on() then
-    node.log("raft: a changed script applies entries %d to %d again. If its `apply` differs, stop "
-      .. "all nodes and roll them back before the next write", self.applied + 1,
+    node.log("raft: a changed script applies entries %d to %d again. If `apply` has changed, "
+      .. "stop all nodes and roll them back before the next write", self.applied + 1,
       server.log.history.applied)
   end
   while goes_on() do

@@ -190,6 +190,19 @@ describe("a host of live", function()
     end)
   end)
 
+  it("writes its claim file once a host that wanted the same id has unlocked it", function()
+    local function nothing() end
+    host.watch_server, host.take_signals, host.tend_services = nothing, nothing, nothing
+    host.relay.watch = nothing
+    world.files["store/n0.claim"], world.locks["store/n0.claim"] = "", "another host"
+    host.folder.disk = nil
+    host:tick(world.now)
+    assert.equal("", world.files["store/n0.claim"])
+    world.files["store/n0.claim"], world.locks["store/n0.claim"] = nil, nil
+    host:tick(world.now)
+    assert.equal(host.claim.disk, json.decode(world.files["store/n0.claim"]).disk)
+  end)
+
   it("invariant 6: records in each bucket that its program has written a file", function()
     local function record(seconds)
       host.keeper:tick(world.now + seconds, host.folder)
