@@ -95,7 +95,7 @@ describe("an operator of Raft", function()
     assert.equal(1, report.script_errors)
     assert.matches("total.lua:8: ", report.latest_script_error.text)
 
-    stop("n0")
+    machines.stop({ hosts.n0 }, "KILL") -- a clean stop would leave no entry to apply again
     local before = shell.read(log_of("n0"))
     boot("n0", "offers=false applies=false", "--restart")
     await_status("n0 is down: .*entry %d+ .*total.lua:5: .*Run the script that wrote it")
