@@ -48,7 +48,7 @@ local function run_once(task, describe, number, data)
     return machine.wait(0) and { problem = message, status = status }
       or { interrupted = true } -- while its nodes started
   end
-  -- ^C may have struck its nodes or its checker.
+  -- Ctrl-C may have interrupted its nodes or its checker.
   local ended_late = not (run.was_judged_undisturbed or machine.wait(0)) or nil
   local outcome = task.summarize(run, data, number)
   outcome.ended_late = ended_late
