@@ -38,7 +38,6 @@ local function crdts()
   end
   local set, map = m("crdt.g_set").new(), m("crdt.map").new()
   call("g_set:add", function(i) set:add(i) end)
-  call("g_set:version", function() set:version() end)
   call("map:put", function(i) map:put("key", i) end)
   call("map:get", function() map:get("key") end)
 end
