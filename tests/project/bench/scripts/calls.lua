@@ -102,7 +102,7 @@ local function helpers()
 end
 
 if policy then
-  local spread = m("gossip").start { policy = policy }
+  local spread = m("gossip").start { policy = policy, durable = false } -- as without a disk
   call(policy .. ":add", function(i) spread:add(i) end)
 else
   for _, add_calls in ipairs({ clocks, crdts, stores, protocols, helpers, clients }) do
