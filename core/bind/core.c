@@ -54,12 +54,19 @@ static int set_id(lua_State *L)
   return message_set_id(n, bind_check_slice(L, 1)) == 0 ? 0 : luaL_error(L, "out of memory");
 }
 
-/* find_shared(ids, id): the place of the id and the other ids, if the list is shared. */
+/* find_shared(ids, id): the place of the id, if the list is shared. */
 static int find_shared(lua_State *L)
 {
   if (lua_type(L, 2) != LUA_TSTRING)
     return 0;
-  return shared_push_others(L, 1, bind_check_slice(L, 2));
+  return shared_push_place(L, 1, bind_check_slice(L, 2));
+}
+
+/* copy_shared(ids, left_out): a copy of the list without that id, if the list is shared. */
+static int copy_shared(lua_State *L)
+{
+  const struct slice left_out = lua_isnoneornil(L, 2) ? SLICE("") : bind_check_slice(L, 2);
+  return shared_push_copy(L, 1, left_out);
 }
 
 /* has_opened_log(): whether the script has called log.open. */
@@ -420,6 +427,7 @@ int bind_core(lua_State *L)
                                        {"refuse", refuse},
                                        {"serve", serve},
                                        {"find_shared", find_shared},
+                                       {"copy_shared", copy_shared},
                                        {"set_id", set_id},
                                        {"shortages", shortages},
                                        {"reply", reply},

@@ -207,17 +207,31 @@ int shared_push(lua_State *L, struct json_reader *r)
   return 1;
 }
 
-int shared_push_others(lua_State *L, int index, struct slice id)
+/* Returns the index behind the value at `index` if that is a view of a whole list, or else NULL. */
+static const struct json_index *whole_list(lua_State *L, int index)
 {
   const struct view *v = view_of(L, index);
-  if (v == NULL || !v->is_list || v->skipped != SIZE_MAX)
-    return 0;
-  const struct json_item *item = json_index_find(v->index, id);
+  return v != NULL && v->is_list && v->skipped == SIZE_MAX ? v->index : NULL;
+}
+
+int shared_push_place(lua_State *L, int index, struct slice id)
+{
+  const struct json_index *list = whole_list(L, index);
+  const struct json_item *item = list == NULL ? NULL : json_index_find(list, id);
   if (item == NULL)
     return 0;
   lua_pushinteger(L, (lua_Integer)item->place + 1);
-  push_view(L, (struct view){v->index, item->place, 1});
-  return 2;
+  return 1;
+}
+
+int shared_push_copy(lua_State *L, int index, struct slice left_out)
+{
+  const struct json_index *list = whole_list(L, index);
+  if (list == NULL)
+    return 0;
+  const struct json_item *item = json_index_find(list, left_out);
+  push_view(L, (struct view){list, item == NULL ? SIZE_MAX : item->place, 1});
+  return 1;
 }
 
 void shared_open(lua_State *L, shared_decoder *decode)

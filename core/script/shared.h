@@ -47,7 +47,11 @@ int shared_is_list(lua_State *L, int index);
 void shared_fill(lua_State *L, int index);
 
 /* If the value at `index` is a view of all node ids and contains `id`, pushes the position of `id`
- * and a view of the other ids, and returns 2. Otherwise returns 0. Raises on out of memory. */
-int shared_push_others(lua_State *L, int index, struct slice id);
+ * and returns 1. Otherwise returns 0. */
+int shared_push_place(lua_State *L, int index, struct slice id);
+
+/* If the value at `index` is a view of all node ids, pushes a new view of those that differ from
+ * `left_out`, and returns 1. Otherwise returns 0. Raises on out of memory. */
+int shared_push_copy(lua_State *L, int index, struct slice left_out);
 
 #endif

@@ -1,6 +1,7 @@
 -- Finds the handler of each message, and answers `init`. The host has checked the envelope, and
 -- has given replies to the requests that wait for them (core/node/node.c).
 
+local cluster = require "hearsay.internal.cluster"
 local json = require "hearsay.json"
 local node = require "hearsay.core"
 
@@ -8,9 +9,9 @@ local NOT_SUPPORTED, UNAVAILABLE, MALFORMED, CRASH, PRECONDITION_FAILED = 10, 11
 
 -- The host loads this file before the script, which must not get at these functions.
 local refuse, serve, set_id, spawn_next = node.refuse, node.serve, node.set_id, node.spawn_next
-local find_shared, running = node.find_shared, coroutine.running
+local find_shared, copy_shared, running = node.find_shared, node.copy_shared, coroutine.running
 node.refuse, node.serve, node.set_id, node.spawn_next, node.find_shared = nil, nil, nil, nil, nil
-package.preload["hearsay.core"] = nil
+node.copy_shared, package.preload["hearsay.core"] = nil, nil
 
 local dispatch = {
   handlers = {}, -- by message type
@@ -127,30 +128,42 @@ local until_first_message = setmetatable({}, { __index = function(_, message_typ
 end })
 local init_error -- after one, the node serves nothing: it may lack the data on its disk
 
--- Returns the place of `id` in the list, and the other ids; or nothing if the list is malformed.
+-- Returns the place of `id` in the list, or nil if the list is malformed.
 local function find(id, ids)
-  local place, peers = find_shared(ids, id) -- in a large simulated cluster, without a copy
+  local place = find_shared(ids, id)
   if place then
-    return place, peers
+    return place
   end
-  peers = json.array()
   for i, other in ipairs(json.is_array(ids) and ids or {}) do
     if type(other) ~= "string" then
-      return
+      return nil
     elseif other == id then
       place = i
-    else
-      peers[#peers + 1] = other
     end
   end
-  return place, peers
+  return place
+end
+
+-- Returns a new list of the ids, except `left_out` if that is given.
+local function copy_ids(ids, left_out)
+  local copy = copy_shared(ids, left_out) -- in a large simulated cluster, without memory for each
+  if copy then
+    return copy
+  end
+  copy = json.array()
+  for _, id in ipairs(ids) do
+    if id ~= left_out then
+      copy[#copy + 1] = id
+    end
+  end
+  return copy
 end
 
 local places -- by id, made on first use
 
 -- The place of an id in node.ids, or nil. O(1).
 function dispatch.place_of(id)
-  local ids = node.ids or {}
+  local ids = cluster.ids or {}
   local place = not places and find_shared(ids, id)
   if place or not ids[1] then
     return place or nil
@@ -207,12 +220,13 @@ end
 
 local function init(msg)
   local id, ids = msg.body.node_id, msg.body.node_ids
-  local place, peers = find(id, ids)
+  local place = find(id, ids)
   if not place or id == "" then
     return refuse(MALFORMED, 'init: expected "node_id", a string, and "node_ids", an array of '
       .. "strings that has node_id in it")
   end
-  node.id, node.ids, node.peers = id, ids, peers
+  cluster.ids, cluster.peers = ids, copy_ids(ids, id)
+  node.id, node.ids, node.peers = id, copy_ids(ids), copy_ids(ids, id)
   set_id(id, place - 1, #ids, ids)
   active, dispatch.graphs = until_first_message, msg.body.graphs
   dispatch.skips_reloads, dispatch.earlier_count = msg.body.skips_reloads, msg.body.earlier_count

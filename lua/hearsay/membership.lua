@@ -43,6 +43,7 @@
 -- - Nodes keep contacting the neighbours that they lost, so the graph reconnects after a partition.
 -- @module hearsay.membership
 
+local cluster = require "hearsay.internal.cluster"
 local dispatch = require "hearsay.dispatch"
 local json = require "hearsay.json"
 local node = require "hearsay"
@@ -249,8 +250,8 @@ local function tick(self)
   if self.lost[1] then
     node.send(self.lost[node.random(#self.lost)], { type = own.types.view_back })
   end
-  if self.has_joined and not self.passive[1] and #self.neighbours < #node.peers then
-    local id = node.peers[node.random(#node.peers)] -- this node may be cut off from the rest
+  if self.has_joined and not self.passive[1] and #self.neighbours < #cluster.peers then
+    local id = cluster.peers[node.random(#cluster.peers)] -- this node may be cut off from the rest
     if not self.heard_at[id] then
       node.send(id, { type = own.types.view_back })
     end
@@ -277,7 +278,7 @@ end
 local function join(self)
   local place, options = dispatch.place_of(node.id), self.options
   self.has_joined = place == 1
-  if place == 1 and options.active < CONNECTED and #node.peers > options.active then
+  if place == 1 and options.active < CONNECTED and #cluster.peers > options.active then
     node.log("hearsay: warning with active = %s the views of hearsay.membership split into rings "
       .. "that never meet, so values get lost; use %d or more", options.active, CONNECTED)
   end
@@ -291,7 +292,7 @@ local function join(self)
     if self.has_joined then
       return
     end
-    local contact = node.ids[node.random(place // 2)]
+    local contact = cluster.ids[node.random(place // 2)]
     if node.rpc(contact, { type = own.types.view_join }, options.period) then
       link(self, contact)
     else

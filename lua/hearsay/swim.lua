@@ -55,6 +55,7 @@
 --   Currey, 2018), the ping tells the suspect about the suspicion, so the ack can refute it.
 -- @module hearsay.swim
 
+local cluster = require "hearsay.internal.cluster"
 local dispatch = require "hearsay.dispatch"
 local errors = require "hearsay.errors"
 local expect = require "hearsay.internal.expect"
@@ -279,7 +280,7 @@ local function with_news(self, to, body)
     return body
   end
   local ids, told = sorted.keys(self.told), self.told
-  local enough = self.options.repeats * math.log(#node.ids + 1, 2)
+  local enough = self.options.repeats * math.log(#cluster.ids + 1, 2)
   table.sort(ids, function(a, b) return told[a] < told[b] or told[a] == told[b] and a < b end)
   for i = 1, math.min(#ids, NEWS) do
     local id = ids[i]
@@ -349,8 +350,8 @@ end
 local function next_peers(self, walk, count, but)
   local ids = {}
   while walk.left > 0 and #ids < count do
-    walk.at, walk.left = (walk.at + walk.stride) % #node.peers, walk.left - 1
-    local id = node.peers[walk.at + 1]
+    walk.at, walk.left = (walk.at + walk.stride) % #cluster.peers, walk.left - 1
+    local id = cluster.peers[walk.at + 1]
     if id ~= but and RANK[self:state(id)] < RANK.dead then
       ids[#ids + 1] = id
     end
@@ -373,7 +374,7 @@ local function probe(self, target)
   if has_answered then
     return
   end
-  for _, helper in ipairs(next_peers(self, new_walk(#node.peers), options.helpers, target)) do
+  for _, helper in ipairs(next_peers(self, new_walk(#cluster.peers), options.helpers, target)) do
     try(helper, { type = own.types.swim_ping_for, target = target }, rest)
   end
   node.sleep(rest)
@@ -386,7 +387,7 @@ end
 local function begin_period(self)
   local target = next_peers(self, self.walk, 1)[1]
   if not target then
-    self.walk = new_walk(#node.peers)
+    self.walk = new_walk(#cluster.peers)
     target = next_peers(self, self.walk, 1)[1]
   end
   if target then
@@ -463,7 +464,7 @@ function swim.start(options)
     if own_metadata and not self.known[node.id] then
       announce(self)
     end
-    if node.peers[1] then -- a random delay keeps the nodes from pinging in step
+    if cluster.peers[1] then -- a random delay keeps the nodes from pinging in step
       local function tick()
         if node.all_started() and not has_left then
           begin_period(self)
@@ -492,7 +493,7 @@ end
 function Detector:all(state)
   expect.that("detector:all", RANK[state] ~= nil, '"alive", "suspect", "dead" or "left"', state)
   local ids = json.array()
-  for _, id in ipairs(state == "alive" and node.ids or sorted.keys(self.known)) do
+  for _, id in ipairs(state == "alive" and cluster.ids or sorted.keys(self.known)) do
     if self:state(id) == state then
       ids[#ids + 1] = id
     end
@@ -561,7 +562,8 @@ function Detector:leave(timeout)
   end
   local deadline = node.now() + (timeout or LEAVE_TIMEOUT)
   repeat
-    local peers = node.peers[1] and next_peers(self, new_walk(#node.peers), #node.peers) or {}
+    local count = #cluster.peers
+    local peers = count > 0 and next_peers(self, new_walk(count), count) or {}
     if not peers[1] or confirm_leaving(self, peers, deadline) > 0 then
       notify_all(self, peers)
       return true

@@ -21,6 +21,7 @@
 -- the others have heard from it. Changes that it had sent to nobody are lost.
 -- @module hearsay.crdt.gossip
 
+local cluster = require "hearsay.internal.cluster"
 local expect = require "hearsay.internal.expect"
 local node = require "hearsay"
 local take_options = require "hearsay.take_options"
@@ -79,7 +80,7 @@ function gossip.start(replica, options)
 end
 
 function Gossip:make_ring()
-  local ids, here = node.ids, nil
+  local ids, here = cluster.ids, nil
   for place, id in ipairs(ids) do
     here = id == node.id and place or here
   end

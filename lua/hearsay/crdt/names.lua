@@ -16,7 +16,7 @@ local replica = require "hearsay.crdt.replica"
 
 -- The node remembers the counts of this many of its newest names, which takes 4 MiB at most. Nobody
 -- may continue an older name.
-local REMEMBERED = 1 << 18
+local REMEMBERED <const> = 1 << 18
 
 ---@class hearsay.crdt.names.Claim
 ---@field name string

@@ -8,6 +8,7 @@
 -- lost message. On a tree, or in a partition, values are lost.
 -- @module hearsay.gossip.flood
 
+local cluster = require "hearsay.internal.cluster"
 local nesting = require "hearsay.nesting"
 local node = require "hearsay"
 local own = require "hearsay.internal.own"
@@ -41,7 +42,7 @@ function Flood:add(value, from)
   if not self.values:add(value) then
     return false
   end
-  for _, neighbour in ipairs(self.neighbours or node.peers) do
+  for _, neighbour in ipairs(self.neighbours or cluster.peers) do
     if neighbour ~= from then
       node.send(neighbour, { type = own.types.flood, value = value })
     end

@@ -31,6 +31,7 @@
 -- no scores. Pinned links are our addition.
 -- @module hearsay.gossip.gossipsub
 
+local cluster = require "hearsay.internal.cluster"
 local copies = require "hearsay.internal.copies"
 local flow = require "hearsay.flow"
 local gossip = require "hearsay.gossip"
@@ -103,7 +104,7 @@ end
 ---@return string[]
 local function outsiders(self, count, is_excluded)
   local rest, chosen = {}, {}
-  for _, id in ipairs(self.neighbours or node.peers) do
+  for _, id in ipairs(self.neighbours or cluster.peers) do
     if not place_in(self.mesh, id) and not (is_excluded and is_excluded[id]) then
       rest[#rest + 1] = id
     end

@@ -3,6 +3,7 @@
 --- Thousands of nodes may each load this file, so it requires other modules only when it needs
 --- them.
 
+local cluster = require "hearsay.internal.cluster"
 local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
 
@@ -65,7 +66,7 @@ local function take(spread, part)
       dispatch.declare("topology centre", part.centre)
     end
   end
-  if spread.sends_to_all and #part.neighbours < #node.peers then
+  if spread.sends_to_all and #part.neighbours < #cluster.peers then
     node.log("hearsay: note the policy direct sends to all nodes, whatever its topology is")
     dispatch.declare("unused option topology", "direct")
   end
@@ -77,12 +78,12 @@ end
 ---@return string?
 local function why_odd(given)
   local checks = require "hearsay.internal.graph.checks"
-  local cleaned, why = require("hearsay.internal.failure").catch(checks.cleaned, given, node.ids,
+  local cleaned, why = require("hearsay.internal.failure").catch(checks.cleaned, given, cluster.ids,
     function(name) return dispatch.place_of(name) and name end)
   if not cleaned then
     return why
   end
-  return checks.why_apart(cleaned, node.ids) or select(2, checks.both_ways(cleaned, node.ids))
+  return checks.why_apart(cleaned, cluster.ids) or select(2, checks.both_ways(cleaned, cluster.ids))
 end
 
 -- Wraps the script's handler of `topology` messages, if it has one. Call it after the script's main
@@ -106,14 +107,14 @@ local function follow_given(spread)
       return
     end
     taken[msg] = true
-    local why = node.id == node.ids[1] and #node.ids <= CHECKED and why_odd(given)
+    local why = node.id == cluster.ids[1] and #cluster.ids <= CHECKED and why_odd(given)
     if why then
       node.log("hearsay: warning the given topology: " .. why)
     end
     local graphs = spread.set_hops and require "hearsay.internal.graph"
     take(spread, { neighbours = require("hearsay.topology.given_neighbours")(given, node.id),
-      hops = graphs and graphs.hops(given, node.ids, node.id),
-      centre = graphs and graphs.centre(given, node.ids) })
+      hops = graphs and graphs.hops(given, cluster.ids, node.id),
+      centre = graphs and graphs.centre(given, cluster.ids) })
   end
   node.on_init(function()
     wrap_handler(function(handler, msg)

@@ -1,6 +1,7 @@
 --- Builds a graph that a script has chosen. A node that uses the graph of the topology message does
 --- not load this file.
 
+local cluster = require "hearsay.internal.cluster"
 local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
 
@@ -56,7 +57,7 @@ end
 ---@return hearsay.gossip.graph.Part
 local function build(wanted, needs_hops)
   local graphs, files = require "hearsay.internal.graph", require "hearsay.internal.script_files"
-  local from = graphs.name_of(wanted) and node.id or node.ids[1]
+  local from = graphs.name_of(wanted) and node.id or cluster.ids[1]
   if is_file(wanted) then
     -- io.output raises an error in the sandbox, where a script cannot read files.
     if not pcall(io.output) then
@@ -65,10 +66,10 @@ local function build(wanted, needs_hops)
     end
     wanted = files.find(wanted --[[@as string]], arg[0], files.read)
   end
-  local built, warning = graphs.for_script(wanted, node.ids, { read = files.read, run = dofile })
+  local built, warning = graphs.for_script(wanted, cluster.ids, { read = files.read, run = dofile })
   return { neighbours = built.neighbours[node.id], warning = warning,
-    hops = needs_hops and graphs.hops(built.neighbours, node.ids, from) or nil,
-    centre = needs_hops and graphs.centre(built.neighbours, node.ids) or nil }
+    hops = needs_hops and graphs.hops(built.neighbours, cluster.ids, from) or nil,
+    centre = needs_hops and graphs.centre(built.neighbours, cluster.ids) or nil }
 end
 
 -- Reports the graph that this node has built to the simulator, so that sim.diagnosis.graphs can

@@ -14,6 +14,7 @@
 -- and a hop.
 -- @module hearsay.gossip.push
 
+local cluster = require "hearsay.internal.cluster"
 local link = require "hearsay.gossip.link"
 local nesting = require "hearsay.nesting"
 local node = require "hearsay"
@@ -54,7 +55,7 @@ function push.start(options)
     repeat
       node.sleep(QUIET)
     until link.is_time_to_greet()
-    for _, neighbour in ipairs(self.neighbours or node.peers) do
+    for _, neighbour in ipairs(self.neighbours or cluster.peers) do
       if self.links[neighbour] then
         self.links[neighbour]:greet() -- after a restart, this brings the values back
       end
@@ -87,7 +88,7 @@ end
 
 -- Begins to send to each neighbour that lacks something.
 function Push:spread()
-  for _, neighbour in ipairs(self.neighbours or node.peers) do
+  for _, neighbour in ipairs(self.neighbours or cluster.peers) do
     local peer = self.links[neighbour]
     if peer and not self.loops[neighbour] and peer:is_behind() then
       local loop = {}

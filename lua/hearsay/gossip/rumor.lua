@@ -18,6 +18,7 @@
 -- both count as useful. Our nodes are not synchronized, so the option `grace` imitates that.
 -- @module hearsay.gossip.rumor
 
+local cluster = require "hearsay.internal.cluster"
 local copies = require "hearsay.internal.copies"
 local dispatch = require "hearsay.dispatch"
 local json = require "hearsay.json"
@@ -64,7 +65,7 @@ local rumor = {}
 ---@param value any
 ---@return boolean
 local function push(self, value)
-  local neighbours = self.neighbours or node.peers
+  local neighbours = self.neighbours or cluster.peers
   local period = self.options.period --[[@as number]]
   local began, reply = node.now(), nil
   local body = { type = own.types.rumor, value = value }

@@ -1,6 +1,7 @@
 --- The checks with which the library refuses a client's value, before it changes any state. They
 --- raise errors of hearsay.errors, which become the reply. hearsay.nesting combines all three.
 
+local cluster = require "hearsay.internal.cluster"
 local codes = require "hearsay.codes"
 local json = require "hearsay.json"
 
@@ -50,9 +51,7 @@ local ALWAYS_FITS <const> = 256
 ---@param value any
 ---@param bound number the result of `check_depth`
 function intake.check_size(value, bound)
-  local node = bound > ALWAYS_FITS and not intake.is_loading and package.loaded.hearsay
-  local peers = node and rawget(node, "peers")
-  if not (peers and peers[1]) then
+  if bound <= ALWAYS_FITS or intake.is_loading or not (cluster.peers and cluster.peers[1]) then
     return
   end
   local capacity = require("hearsay.flow").capacity()
@@ -67,21 +66,18 @@ end
 --- reason to refuse them.
 intake.is_loading = false
 
+-- The host loads this module before the script. In plain Lua there is no host, and so no limit.
+local dispatch = package.loaded["hearsay.dispatch"]
+
+local function do_nothing() end
+
 --- Raises error 11 if the running task handles a client's request, and the node's memory is full
 --- (core/node/intake.h). Call it before a change that adds data.
-function intake.check_memory()
-  local dispatch = package.loaded["hearsay.dispatch"]
-  if dispatch then
-    dispatch.check_memory()
-  end
-end
+---@type fun()
+intake.check_memory = dispatch and dispatch.check_memory or do_nothing
 
 --- Notes that the running task has changed something, so `check_memory` lets it finish.
-function intake.note_effect()
-  local dispatch = package.loaded["hearsay.dispatch"]
-  if dispatch then
-    dispatch.note_effect()
-  end
-end
+---@type fun()
+intake.note_effect = dispatch and dispatch.note_effect or do_nothing
 
 return intake

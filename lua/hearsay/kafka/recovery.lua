@@ -20,6 +20,7 @@
 -- messages, but only their count.
 -- @module hearsay.kafka.recovery
 
+local cluster = require "hearsay.internal.cluster"
 local dispatch = require "hearsay.dispatch"
 local errors = require "hearsay.errors"
 local gaps = require "hearsay.kafka.gaps"
@@ -77,14 +78,14 @@ local recovery = {}
 ---@param offset integer
 ---@return string id the node that assigned this offset
 local function owner(offset)
-  return node.ids[offset % #node.ids + 1]
+  return cluster.ids[offset % #cluster.ids + 1]
 end
 
 -- Returns the offset below which a replica with these clocks has every message.
 ---@param clocks integer[]
 ---@return integer
 local function watermark(clocks)
-  return (math.min(table.unpack(clocks)) + 1) * #node.ids
+  return (math.min(table.unpack(clocks)) + 1) * #cluster.ids
 end
 
 --- Creates the recovery, and registers its message handlers. Call it in the script's main part.
@@ -147,7 +148,7 @@ function Recovery:insert(key, offset, message)
       node.spawn(self.announce) -- syncs the CONFLICT offset to disk
     end
   end
-  replica.clock = math.max(replica.clock, offset // #node.ids)
+  replica.clock = math.max(replica.clock, offset // #cluster.ids)
   return is_new
 end
 
@@ -168,7 +169,7 @@ end
 ---@return string[] ids of the peers whose snapshots have not arrived
 function Recovery:unheard()
   local ids = {}
-  for _, id in ipairs(node.peers) do
+  for _, id in ipairs(cluster.peers) do
     if not self.heard[id] then
       table.insert(ids, id)
     end
@@ -184,7 +185,7 @@ function Recovery:has_heard_enough()
       return false
     end
   end
-  return 2 * #unheard < #node.ids
+  return 2 * #unheard < #cluster.ids
 end
 
 ---@return string
@@ -195,7 +196,7 @@ function Recovery:why_waiting()
   local text = "%s has restarted, and must first hear from %s"
   if self:is_behind() then
     text = "%s has an empty or old disk, and must first hear from %s"
-  elseif node.ids[3] then
+  elseif cluster.ids[3] then
     text = text .. ", or a majority"
   end
   return text:format(node.id, table.concat(self:unheard(), ", "))
@@ -268,9 +269,9 @@ function Recovery:start()
   local keys, conflict = logs:keys(), logs:committed(CONFLICT)
   for _, key in ipairs(keys) do
     dispatch.next_slice()
-    replica.clock = math.max(replica.clock, (logs:last(key) or 0) // #node.ids)
+    replica.clock = math.max(replica.clock, (logs:last(key) or 0) // #cluster.ids)
   end
-  for _, id in ipairs(node.peers) do
+  for _, id in ipairs(cluster.peers) do
     self.alive_at[id] = node.now()
   end
   if conflict then
@@ -363,7 +364,7 @@ function Recovery:receive(id, entries)
     self.stored[id] = entry.clocks and watermark(entry.clocks) or self.stored[id]
   end
   local lowest = watermark(self.replica.clocks)
-  for _, peer in ipairs(node.peers) do
+  for _, peer in ipairs(cluster.peers) do
     lowest = math.min(lowest, self.stored[peer] or 0)
   end
   self.stable, self.alive_at[id] = math.max(self.stable, lowest), node.now()
@@ -414,8 +415,8 @@ end
 function Recovery:read(offsets, keys, max, below)
   local logs = self.replica.logs
   local found = kafka.read(logs, offsets, keys, max, math.max(below, self.stable))
-  if not next(found) and below == #node.ids -- the clock of some node is still unknown (0)
-    and next(kafka.read(logs, offsets, keys, 1, (self.old_clock + 1) * #node.ids)) then
+  if not next(found) and below == #cluster.ids -- the clock of some node is still unknown (0)
+    and next(kafka.read(logs, offsets, keys, 1, (self.old_clock + 1) * #cluster.ids)) then
     error(errors.new("temporarily_unavailable", ("%s has restarted, and needs the clocks of all "
       .. "nodes to show further messages"):format(node.id)), 0)
   end

@@ -15,6 +15,7 @@
 -- that `save` returns without copying them are compared exactly. As the run gets longer or the
 -- state gets larger, states are compared at fewer entries.
 
+local cluster = require "hearsay.internal.cluster"
 local digest = require "hearsay.digest"
 local dispatch = require "hearsay.dispatch"
 local hashes = require "hearsay.raft.hashes"
@@ -239,7 +240,7 @@ end
 -- peers.
 ---@return boolean
 local function may_reload()
-  return (node.id ~= node.ids[1] or not node.peers[1]) and not dispatch.skips_reloads
+  return (node.id ~= cluster.ids[1] or not cluster.peers[1]) and not dispatch.skips_reloads
 end
 
 --- Call this after applying an entry that holds changes, but not while a snapshot is reading the

@@ -6,6 +6,7 @@
 -- @module hearsay.raft.election
 
 local background = require "hearsay.raft.background"
+local cluster = require "hearsay.internal.cluster"
 local dispatch = require "hearsay.dispatch"
 local errors = require "hearsay.errors"
 local messages = require "hearsay.raft.messages"
@@ -51,7 +52,7 @@ function Election:reset_timer()
 end
 
 function Election:run()
-  while self.server.term == 0 and node.peers[1] and not node.all_started() do
+  while self.server.term == 0 and cluster.peers[1] and not node.all_started() do
     node.sleep(START_POLL)
   end
   while true do
@@ -114,8 +115,8 @@ end
 -- leads.
 function Election:wins(term, is_trial)
   local server, answered = self.server, node.condition()
-  local votes, missing, began = 1, #node.peers, node.now()
-  for _, id in ipairs(node.peers) do
+  local votes, missing, began = 1, #cluster.peers, node.now()
+  for _, id in ipairs(cluster.peers) do
     node.spawn(function()
       dispatch.will_retry()
       local log, last = server.log, server.log:last()

@@ -5,6 +5,7 @@
 -- Election Safety is claimed in hearsay.raft.server, and Log Matching in hearsay.raft.log. This
 -- module covers Leader Completeness and, with hearsay.raft.agreement, State Machine Safety.
 
+local cluster = require "hearsay.internal.cluster"
 local dispatch = require "hearsay.dispatch"
 local log = require "hearsay.raft.log"
 local node = require "hearsay"
@@ -67,7 +68,7 @@ function facts.commits(replication, last)
   for _, peer in ipairs(replication.peers) do
     count = count + (peer.match >= last and 1 or 0)
   end
-  node.always(2 * count > #node.ids, "raft: a committed entry is on a majority of the servers",
+  node.always(2 * count > #cluster.ids, "raft: a committed entry is on a majority of the servers",
     "entry", last, "is on", count)
   if server.commit < replication.first then
     node.claim("whether the leader of term", server.term, "commits anything", true)

@@ -14,6 +14,7 @@
 -- @module hearsay.raft.machine
 
 local checkpoints = require "hearsay.raft.checkpoints"
+local cluster = require "hearsay.internal.cluster"
 local codec = require "hearsay.raft.codec"
 local comparison = require "hearsay.raft.comparison"
 local digest = require "hearsay.digest"
@@ -142,7 +143,7 @@ end
 
 --- A leader whose machine has stopped would make no snapshots, so its log would grow without end.
 function Machine:may_lead()
-  return not self.failure or not node.peers[1]
+  return not self.failure or not cluster.peers[1]
 end
 
 local function describe(err)

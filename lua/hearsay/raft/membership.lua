@@ -13,6 +13,7 @@
 -- empty disk has no such record, and a migrated log may have none. The server then uses the group's
 -- previous size, if `hearsay live node` reports it.
 
+local cluster = require "hearsay.internal.cluster"
 local codec = require "hearsay.raft.codec"
 local dispatch = require "hearsay.dispatch"
 local json = require "hearsay.json"
@@ -112,7 +113,7 @@ end
 --- server votes or accepts entries.
 function Membership:save()
   local log, stored = self.log, self.stored or {}
-  local record = { ids = table.move(node.ids, 1, #node.ids, 1, {}) }
+  local record = { ids = table.move(cluster.ids, 1, #cluster.ids, 1, {}) }
   if self.left_in then
     node.log("hearsay: warning raft: %s", self.warning)
     record = { ids = stored.ids, left_in = self.left_in, owner = node.id,

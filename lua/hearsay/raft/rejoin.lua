@@ -48,6 +48,7 @@
 --   under Maelstrom a server without a log is new, and skips the survey (see log.open).
 
 local background = require "hearsay.raft.background"
+local cluster = require "hearsay.internal.cluster"
 local dispatch = require "hearsay.dispatch"
 local errors = require "hearsay.errors"
 local messages = require "hearsay.raft.messages"
@@ -152,15 +153,15 @@ local function ask_all(server)
     if reply and not replies[id] then
       replies[id] = reply
       count = count + 1
-      if count == #node.peers then
+      if count == #cluster.peers then
         answered:notify()
       end
     end
   end
   local began, named, reported = node.now(), nil, nil
-  while count < #node.peers do
+  while count < #cluster.peers do
     local missing = {}
-    for _, id in ipairs(node.peers) do
+    for _, id in ipairs(cluster.peers) do
       if not replies[id] then
         table.insert(missing, id)
         node.spawn(ask, id)
@@ -199,7 +200,7 @@ local function survey(server)
   if not is_whole(server.rejoin) then
     table.insert(found.incomplete, server.id)
   end
-  for _, id in ipairs(node.peers) do
+  for _, id in ipairs(cluster.peers) do
     local reply = replies[id]
     versions.first = math.min(versions.first, reply.script_version or 0)
     found.term = math.max(found.term, reply.term)

@@ -115,6 +115,7 @@
 -- Algorithm (extended version), 2014. "Dissertation" is D. Ongaro, Consensus: Bridging Theory and
 -- Practice, 2014.
 
+local cluster = require "hearsay.internal.cluster"
 local dispatch = require "hearsay.dispatch"
 local election = require "hearsay.raft.election"
 local facts = require "hearsay.raft.facts"
@@ -199,7 +200,7 @@ function Server:open()
       .. "it, and let each operation say which it changes", 0)
   end
   has_group = true
-  self.id, self.ids, self.quorum = node.id, node.ids, #node.ids // 2 + 1
+  self.id, self.ids, self.quorum = node.id, cluster.ids, #cluster.ids // 2 + 1
   self.log = log.open(self.options.durable)
   self.term, self.vote, self.commit = self.log.term, self.log.vote, self.log.snapshot.index
   if self.options.durable then

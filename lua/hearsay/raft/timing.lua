@@ -7,6 +7,7 @@
 -- leader's slow disk counts for its followers only if the majority needs that disk. Otherwise they
 -- would wait too long to replace that leader.
 
+local cluster = require "hearsay.internal.cluster"
 local node = require "hearsay"
 
 -- The minimum election timeout and request timeout, as multiples of the round-trip time (RTT). A
@@ -78,7 +79,7 @@ end
 ---  recent samples, it is the time of the slowest among them
 local function majority_rtt(self)
   local medians = { self:median(self.server.id) or 0 }
-  for _, id in ipairs(node.peers) do
+  for _, id in ipairs(cluster.peers) do
     local median = self:median(id)
     if median then
       table.insert(medians, median)

@@ -16,6 +16,7 @@
 --
 -- A durable server stores its standing in the journal, in the last record under the key "standing".
 
+local cluster = require "hearsay.internal.cluster"
 local copies = require "hearsay.raft.copies"
 local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
@@ -49,7 +50,7 @@ local verdict = {}
 ---@return raft.Verdict
 function verdict.new(server)
   local journal = server.log.journal
-  local last = journal and node.peers[1] and journal:last(KEY)
+  local last = journal and cluster.peers[1] and journal:last(KEY)
   local standing = last and assert(journal):entries(KEY, last, 1)[1][2] or nil
   return setmetatable({ server = server, standing = standing, is_outvoted = standing == "outvoted",
     sources = {}, was_repaired = false, blames_script = false, has_backup = false }, Verdict)
@@ -88,7 +89,7 @@ end
 ---@return raft.Tally
 local function count(ballots, field, quorum)
   local tally, counts = { is_unanimous = true, are_all_outvoted = true }, {}
-  for _, id in ipairs(node.ids) do
+  for _, id in ipairs(cluster.ids) do
     local ballot = ballots[id] or {}
     local hash = ballot[field]
     tally.is_unanimous = tally.is_unanimous and hash == ballots[node.id][field]

@@ -241,6 +241,24 @@ describe("changing its tables afterwards does not affect", function()
   end
 end)
 
+describe("a script that reorders node.ids and empties node.peers", function()
+  for _, policy in ipairs({ "hub", "direct", "batch", "plumtree", "anti_entropy" }) do
+    it("does not affect the policy " .. policy, function()
+      local code = ([[
+        node.on_init(function()
+          if node.id == "n0" then
+            table.sort(node.ids, function(a, b) return a > b end)
+            table.remove(node.peers) table.remove(node.peers)
+          end
+        end)
+        local spread = m("gossip").start { policy = %q }
+        function use() spread:add(1) end
+        function show() return spread.values end]]):format(policy)
+      assert.equal('{"n0":[1],"n1":[1],"n2":[1]}', outcome(code, false))
+    end)
+  end
+end)
+
 describe("a value that is nested too deeply changes nothing in", function()
   for name, calls in pairs({
     ["crdt.or_set"] = { "it:add(deep)", "it:state()" },

@@ -5,6 +5,7 @@
 --- later median, and take the current time from the earlier one. If in doubt, entries thus live too
 --- long and do not expire early.
 
+local cluster = require "hearsay.internal.cluster"
 local node = require "hearsay"
 
 local PATIENCE = 1.5 -- seconds to wait for the other peers' clocks after the first one arrives
@@ -55,7 +56,7 @@ end
 function Clocks:update()
   local votes = { node.wall_time() - node.now() }
   local agreeing, is_waiting = 1, false
-  for _, id in ipairs(node.peers) do
+  for _, id in ipairs(cluster.peers) do
     if self.votes[id] then
       table.insert(votes, self.votes[id])
       if math.abs(self.votes[id] - votes[1]) <= MAX_FALL then
@@ -65,7 +66,7 @@ function Clocks:update()
       is_waiting = true
     end
   end
-  if is_waiting and 2 * agreeing <= #node.peers + 1 then
+  if is_waiting and 2 * agreeing <= #cluster.peers + 1 then
     return
   end
   table.sort(votes)

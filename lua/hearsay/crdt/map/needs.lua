@@ -7,6 +7,7 @@
 --- incarnation, or 0. The hash covers the incarnations' names and the counts, so the receiver can
 --- check that both nodes mean the same incarnations.
 
+local cluster = require "hearsay.internal.cluster"
 local json = require "hearsay.json"
 local map_store = require "hearsay.crdt.map.store"
 local node = require "hearsay"
@@ -27,7 +28,7 @@ local map_needs = {}
 ---  incarnation that wrote them
 function map_needs.make(store, running, has)
   local needs, counts, hash, lives = json.array({ 0 }), {}, 0, 0
-  for place, id in ipairs(node.ids) do
+  for place, id in ipairs(cluster.ids) do
     local life = store.lives[running[id]]
     needs[place + 1] = 0
     if life and life.count > (has[life.name] or 0) then
@@ -50,7 +51,7 @@ end
 ---@return boolean
 function map_needs.are_met(store, running, own_life, needs)
   local hash = 0
-  for place, id in ipairs(node.ids) do
+  for place, id in ipairs(cluster.ids) do
     local count = json.is_array(needs) and needs[place + 1]
     if count ~= 0 then
       local life = store.lives[id == node.id and own_life or running[id]]

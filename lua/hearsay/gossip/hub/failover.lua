@@ -6,7 +6,7 @@
 -- node that does not count as lost. A node with no earlier node left to try becomes the hub of all
 -- later nodes.
 
-local node = require "hearsay"
+local cluster = require "hearsay.internal.cluster"
 
 local failover = {}
 
@@ -58,8 +58,8 @@ end
 ---@param self hearsay.gossip.hub.Rounds
 function failover.on_tick(self)
   if failover.is_lost(self, self.hub) then
-    local id = node.ids[rank(self, self.hub) + 1]
-    failover.follow(self, self.links[id == self.centre and node.ids[1] or id])
+    local id = cluster.ids[rank(self, self.hub) + 1]
+    failover.follow(self, self.links[id == self.centre and cluster.ids[1] or id])
   end
 end
 

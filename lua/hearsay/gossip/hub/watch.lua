@@ -5,6 +5,7 @@
 --- there. After a long pause, the leaf asks. The answer has the report, or reveals a restart, and
 --- then the link sends all values again. Without an answer, failover.lua turns to the next node.
 
+local cluster = require "hearsay.internal.cluster"
 local failover = require "hearsay.gossip.hub.failover"
 local link = require "hearsay.gossip.link"
 local node = require "hearsay"
@@ -18,7 +19,7 @@ local watch = {}
 ---@param self hearsay.gossip.hub.Rounds
 ---@return boolean
 local function have_all_confirmed(self)
-  for _, id in ipairs(node.peers) do
+  for _, id in ipairs(cluster.peers) do
     if self.links[id].confirmed < #self.values then
       return false
     end

@@ -210,6 +210,7 @@ local function new(ids, stored)
     end
   end
   host.modules = { hearsay = node, ["hearsay.dispatch"] = host.dispatch,
+    ["hearsay.internal.cluster"] = node,
     ["hearsay.internal.script_hash"] = { running = function() return host.script or "first" end },
     ["hearsay.log"] = { new = journals.new, open = function(name)
       if name == "raft.rescue" then
