@@ -9,7 +9,8 @@ local timeline = require "sim.record.timeline"
 ---@field seconds integer? the time from the end of the load until the run's own wait ended
 ---@field busy sim.Busy? set if the bound on work ended that wait
 ---@field is_real_time true? true if that wait took real time
----@field is_undecided true? true if the checker's errors prove nothing, because of that bound
+---@field is_undecided true? true if the checker's errors prove nothing, since more time may help
+---@field skipped integer? set if skipping this many seconds after the wait removed some errors
 ---@field crash string? describes a node's crash that happened only in that wait
 ---@field options table<string, number>? the options that give the nodes more time
 ---@field delay sim.Delay? set if the values or answers have arrived
@@ -56,7 +57,7 @@ local any, number, text = schema.any, schema.number, schema.text
 local CURED = schema.list(schema.object({ code = text }, { location = text }, any))
 
 timing.wait_schema = schema.object({}, { options = schema.map(number), unreached = schema.integer,
-  gap = text, crash = text, seconds = schema.integer,
+  gap = text, crash = text, seconds = schema.integer, skipped = schema.integer,
   busy = schema.object({ node = text, turns = schema.integer, messages = schema.integer }),
   delay = schema.object({ seconds = number, cured = CURED }, { missed_seconds = schema.integer,
     timer = schema.object({ seconds = number, place = text }) }, any) }, any)

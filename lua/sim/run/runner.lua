@@ -15,6 +15,7 @@ local description = require "sim.options.description"
 local diagnosis = require "sim.diagnosis"
 local generated_load = require "sim.run.load.generated"
 local driver = require "sim.run.driver"
+local due_times = require "sim.run.settling.due_times"
 local exit_warnings = require "sim.run.exit_warnings"
 local failure = require "sim.base.failure"
 local leniencies = require "sim.run.leniencies"
@@ -358,6 +359,7 @@ function runner.run(opts, how)
       late_values.after_verdict(run, record)
     end
     record.lateness = run.lateness and judge_lateness(run, record)
+    record = due_times.review(run, record)
   end
   local mistake = cluster.servers and cluster.servers:review(record)
   if mistake then

@@ -126,8 +126,8 @@
 ---@field pending sim.Pending[]? the timers and blocked handlers of scripts, at the final read or
 ---   after a long wait for --recovery
 ---@field wait sim.LongerWait? the outcome of giving the nodes more time
----@field was_judged_undisturbed boolean? true if Ctrl-C had not come when the wait for late
----   values began
+---@field was_judged_undisturbed boolean? true if Ctrl-C had not come when the wait after the
+---   verdict began
 ---@field lateness sim.Lateness? the result of the wait for late values, which sim.run.follow_up
 ---   turns into `wait`
 ---@field slow_reply sim.SlowReply? a reply that arrived in a repeat with a longer time-out

@@ -18,9 +18,9 @@ local PAINTS = { passed = "VALID", doubt = "DOUBT", failed = "INVALID", unknown 
 local OPEN = {
   { mark = "untried", meaning = "not tried", sentence = "$seeds could not try $cells",
     legend = "not tried, or not in all variants" },
-  { mark = "unknown", meaning = "too few operations to judge",
-    sentence = "too few operations followed $cells to judge the nodes",
-    legend = "too few operations to judge, or it also fails without the fault" },
+  { mark = "unknown", meaning = "not judged",
+    sentence = "the nodes could not be judged after $cells",
+    legend = "no verdict, too few operations, or it also fails without the fault" },
   { mark = "idle", meaning = "no effect", sentence = "$cells had no effect" },
 }
 

@@ -23,6 +23,7 @@ local timing = require "sim.record.timing"
 ---@field is_decisive boolean true if the run's mark depends on the answer. Otherwise the wait only
 ---   explains a failure, and may cost only about as much as the run
 ---@field deadlines number[]? further times for a look, in seconds since the load ended
+---@field reach number? the longest timer that a failing run waits for; default: timers.MAX
 
 ---@alias sim.Ending
 ---| "answered" # a look has said that it is the last
@@ -40,7 +41,6 @@ local timing = require "sim.record.timing"
 
 --- How long an outcome must hold before we believe it.
 ---@class sim.Patience
----@field seconds number the minimum, for the queues and due times that we cannot see
 ---@field firings integer how often the nodes' longest timer must fire
 ---@field paid_seconds number MAX_WORK pays for at most this much of that time
 ---@field spare fun(work: integer, hold: number): number the work for any further wait, given the
@@ -49,17 +49,23 @@ local timing = require "sim.record.timing"
 local settling = {}
 
 local MAX_WORK = 2000000 -- in the units of world:node_work
+local CALL_WORK = 25 -- the cost of a call to a declared service
 local SECOND_WORK = 10 -- the cost of a second in which only the simulator's own checks run
 local REAL_SECOND_WORK = MAX_WORK // 15 -- the cost of a second in real time
 local GROWTH = 0.5 -- each step is this share of the wait so far
 
+-- Every outcome must hold this long, for the queues and due times that we cannot see. A failure
+-- gets no more than a pass, so that it costs no more if the nodes are busy.
+local MIN_HOLD = 60
+local REST = 300 -- seconds between the last reads of nodes at rest
+
 -- A call is repeated after its time-out and a pause, which makes two firings.
 ---@type sim.Patience
-local FOR_PASS = { seconds = 60, firings = 2, paid_seconds = 600,
+local FOR_PASS = { firings = 2, paid_seconds = 600,
   spare = function(_, hold) return 5000 + SECOND_WORK * hold end }
 
 ---@type sim.Patience
-local FOR_FAILURE = { seconds = 300, firings = timers.FIRINGS, paid_seconds = timers.MAX,
+local FOR_FAILURE = { firings = timers.FIRINGS, paid_seconds = timers.MAX,
   spare = function(work) return math.max(50000, 2 * work) end }
 
 --- Whether no node has a timer or a time-out. Only a script shows that.
@@ -72,17 +78,29 @@ function settling.has_no_timers(run)
   end)
 end
 
--- Returns the longest timer or time-out that the nodes have shown, in seconds.
+--- Returns the longest timer or time-out that the nodes have shown, up to a limit.
 ---@param run sim.Driver
----@return number
-local function longest_timer(run)
+---@param limit number
+---@return number seconds
+function settling.longest_timer(run, limit)
   local all = timers.of(run)
   for _, id in ipairs(run.opts.nodes) do
     for _, wait in ipairs((select(3, run.world:timers(id)))) do
       lists.append(all, { wait.left_us and wait.left_us / 1e6 })
     end
   end
-  return timers.longest(all, timers.MAX)
+  return timers.longest(all, limit)
+end
+
+-- Returns the work that the nodes have caused so far, at the declared services too.
+---@param run sim.Driver
+---@return integer
+local function work_of(run)
+  local work = run.world:node_work()
+  for _, service in pairs(run.cluster.services or {}) do
+    work = work + CALL_WORK * #service.received
+  end
+  return work
 end
 
 -- Returns the seconds for which an outcome must hold. A node that backs off may sleep for as long
@@ -92,7 +110,7 @@ end
 ---@param timer number
 ---@return number
 local function seconds_to_hold(run, patience, timer)
-  return math.min(timers.MAX, math.max(patience.seconds, patience.firings * timer,
+  return math.min(timers.MAX, math.max(MIN_HOLD, patience.firings * timer,
     2 * timing.outage(run), run.opts.recovery or 0))
 end
 
@@ -160,35 +178,36 @@ end
 ---@return sim.Settled
 function settling.wait(run, question)
   local world, activity = run.world, watch_activity(run)
-  local began_us, began_work, timer = run:time_us(), world:node_work(), 0
+  local began_us, began_work, timer = run:time_us(), work_of(run), 0
   local last, changed_us, counts = question.first, began_us, world:counts()
   local is_at_rest, has_passed, looks_work = false, last.is_good, 0
   local deadlines_us = lists.map(question.deadlines or {}, function(seconds)
     return math.floor((run.opts.time_limit + seconds) * 1e6)
   end)
   local second_work = run.opts.engine.is_virtual and SECOND_WORK or REAL_SECOND_WORK
-  local may_back_off = timing.had_long_outage(run) -- for any time, and without a timer
+  local reach = settling.longest_timer(run, question.reach or 0) + MIN_HOLD
   local ending ---@type sim.Ending?
   while not ending do
-    timer = math.max(timer, longest_timer(run))
+    timer = math.max(timer, settling.longest_timer(run, timers.MAX))
     local now_us, patience = run:time_us(), last.is_good and FOR_PASS or FOR_FAILURE
     local hold = seconds_to_hold(run, patience, timer)
     local paid_us = changed_us + math.ceil(math.min(hold, patience.paid_seconds) * 1e6)
-    local end_us = changed_us + timers.MAX * 1000000
-    local is_paid = now_us < paid_us or may_back_off and not last.is_good
-    local budget = question.is_decisive and is_paid and MAX_WORK
+    local rest_us = math.max(paid_us, changed_us + REST * 1000000)
+    local end_us = changed_us + math.ceil(math.max(timers.MAX, last.is_good and 0 or reach) * 1e6)
+    local budget = question.is_decisive and now_us < paid_us and MAX_WORK
       or math.ceil(patience.spare(began_work, hold))
-    local left = budget - (world:node_work() - began_work) - looks_work
-      - second_work * ((now_us - began_us) // 1000000)
+    -- Only nodes that sleep get beyond the first hour, and their further seconds are free.
+    local left = budget - (work_of(run) - began_work) - looks_work
+      - second_work * math.min(timers.MAX, (now_us - began_us) // 1000000)
     if last.is_last then
       ending = "answered"
-    elseif is_at_rest and (not last.is_read or now_us >= paid_us) then
+    elseif is_at_rest and (not last.is_read or now_us >= rest_us) then
       ending = "at rest"
     elseif left <= 0 or now_us >= end_us then
       ending = now_us - changed_us >= hold * 1e6 and "steady" or "bound"
     else
       local work = world:node_work()
-      local step_end_us = is_at_rest and paid_us or now_us + step_us(run, last, now_us - began_us)
+      local step_end_us = is_at_rest and rest_us or now_us + step_us(run, last, now_us - began_us)
       local spent_us = now_us + math.ceil(left / second_work) * 1e6
       local until_us = next_of(now_us,
         { step_end_us, paid_us, end_us, spent_us, table.unpack(deadlines_us) })

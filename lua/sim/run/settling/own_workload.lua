@@ -17,7 +17,9 @@ local timing = require "sim.record.timing"
 local value = require "sim.base.value"
 local warnings = require "sim.base.warnings"
 
-local own_workload = {}
+local own_workload = {
+  REACH = 24 * 3600, -- seconds; a failing run waits for a timer of up to this length
+}
 
 ---@param run sim.Driver
 ---@param why string
@@ -159,8 +161,8 @@ local function wait(run, first, behind, errors)
   local may_be_late = run.cluster.services ~= nil or behind == true or timing.had_long_outage(run)
   run.history = lists.append({}, history)
   run.duration_us = nil -- a failure during the wait ends the run at its own time
-  local settled = settling.wait(run,
-    { first = first, look = looker(run, first, errors), is_decisive = may_be_late })
+  local settled = settling.wait(run, { first = first, look = looker(run, first, errors),
+    is_decisive = may_be_late, reach = own_workload.REACH })
   run.uncounted = { from = settled.counts, to = run.world:counts() }
   if not settled.last.is_good then
     run.history, run.round = history, round
@@ -171,6 +173,9 @@ local function wait(run, first, behind, errors)
     end
   elseif settled.ending == "bound" and run.cluster.services then
     warn_of_late_calls(run, "the nodes are too busy to simulate until all their timers have fired")
+  elseif settled.ending == "steady" and settled.busy.turns > 0 and run.cluster.services then
+    warn_of_late_calls(run, ("the nodes were still active when the run ended, %d s after the load")
+      :format(settling.seconds(run)))
   end
   local last_op = run.history[#run.history]
   if run.cluster.services and settled.has_passed and not settled.last.is_good then
@@ -209,6 +214,16 @@ function own_workload.settle(run)
   if has_services and not (run.opts.engine.is_virtual or run.opts.quiet_time or run.settled) then
     warn_of_late_calls(run, "a run in real time does not wait for them once it passes")
   end
+end
+
+--- Returns the checker's result as it is now, after new final reads. It adds them to the history.
+---@param run sim.Driver
+---@return table
+function own_workload.result_now(run)
+  if own_workload.reads_again(run) then
+    read_again(run)
+  end
+  return check(run).result
 end
 
 return own_workload

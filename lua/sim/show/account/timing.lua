@@ -23,11 +23,14 @@ local GAPS = {
 }
 
 local IN_VIRTUAL_TIME = "In virtual time, as under explore, a run can wait for an hour."
+local SKIPPED = "The checker found fewer errors after the clocks had skipped another %s s."
 
 ---@type sim.Phrase
 function words.unsettled(found, run)
   return ("%s so far, but %s"):format(phrases.refuted(found, run), run.wait.is_real_time
-    and "a run in real time cannot wait longer" or "the nodes are too busy to wait longer")
+    and "a run in real time cannot wait longer"
+    or run.wait.skipped and "the nodes have work that is due later"
+    or "the nodes are too busy to wait longer")
 end
 
 ---@param run sim.Run
@@ -154,9 +157,10 @@ function words.waits(run)
       is_stuck and "The nodes may recover later" or "The values may be late", gap,
       is_stuck and "--recovery" or "--quiet-time"), "not waited")
   elseif wait.is_undecided then
+    local why = wait.skipped and SKIPPED:format(format.whole(wait.skipped))
+      or wait.is_real_time and IN_VIRTUAL_TIME or too_busy(wait.busy)
     add("Waited", "options", ("%s %s To set a deadline, or to wait longer, use --quiet-time.")
-      :format(waited_in_vain(run), wait.is_real_time and IN_VIRTUAL_TIME or too_busy(wait.busy)),
-      "not waited")
+      :format(waited_in_vain(run), why), "not waited")
   elseif wait.unreached then
     add("Not tried", "options", ("Waiting for the nodes' timer of %d s would take too long to "
       .. "simulate. If that timer repairs the failure, raise --recovery and --quiet-time.")

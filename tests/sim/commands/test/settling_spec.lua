@@ -135,6 +135,50 @@ describe("a run with a service", function()
     assert.same({ 4, {} }, { found["valid-count"], found.doubts })
   end)
 
+  -- It sends all mails in one batch, and polls or sleeps until then.
+  local POLLS = [[node.every(0.01, function()
+    while rows[1] and node.now() > rows[1].at + %d do send(table.remove(rows, 1)) end
+  end)]]
+  local NIGHTLY = [[node.every(86400, function()
+    while rows[1] do send(table.remove(rows, 1)) end
+  end)]]
+
+  it("waits for a nightly batch of nodes that sleep", function()
+    assert.equal("VALID", test(node_with(NIGHTLY))[KEY].mark)
+  end)
+
+  it("is unknown if busy nodes have work that is due after the wait", function()
+    for _, code in ipairs({ POLLS:format(900), NIGHTLY .. " node.every(0.01, node.now)" }) do
+      local found = test(node_with(code))
+      assert.same({ "UNKNOWN", "unknown" }, { found[KEY].mark, found["valid?"] })
+      assert.matches("got 0 mails.*due later", found[KEY].headline)
+      assert.matches("has the same results", sim("check").out)
+    end
+    local search = results("explore --seeds 1 " .. node_with(POLLS:format(900)))
+    assert.equal("UNKNOWN", search[KEY].mark)
+  end)
+
+  it("reports nothing that only the skipped time has caused", function()
+    local found = test(node_with(BUSY:format(0.01, "user9") .. [[
+      local last = node.now()
+      node.every(1, function()
+        local gap = node.now() - last
+        last = node.now()
+        assert(gap < 100, "paused")
+      end)]]))
+    assert.same({ "INVALID", "user9 got 0 mails" }, { found[KEY].mark, found[KEY].headline })
+    assert.not_matches("paused", json.encode(found))
+  end)
+
+  it("waits no longer for a failure of busy nodes than for their pass", function()
+    local function seconds(user, pattern)
+      local found = test(node_with(BUSY:format(0.001, user)))
+      return assert(json.encode(found):match(pattern))
+    end
+    assert.equal(seconds("nobody", "still active when the run ended, (%d+) s"),
+      seconds("user9", "still failed (%d+) s"))
+  end)
+
   it("leaves an idle wait out of its figures and its duration", function()
     local found = test(node_with(BUSY:format(0.5, "nobody") .. [[
       node.on("beat", function() end)
@@ -151,7 +195,7 @@ describe("a run with a service", function()
   end)
 
   it("is unknown if the nodes are too busy to wait for, in each command", function()
-    local program = node_with(BUSY:format(0.0001, "user2")) .. " --node-count 1"
+    local program = node_with(BUSY:format(0.0001, "user2")) .. " --node-count 5"
     local ran = sim("test --no-report --time-limit 3 " .. program)
     assert.equal(2, ran.status)
     for _, out in ipairs({ ran.out, sim("check").out }) do
