@@ -185,6 +185,7 @@ function settling.wait(run, question)
     return math.floor((run.opts.time_limit + seconds) * 1e6)
   end)
   local second_work = run.opts.engine.is_virtual and SECOND_WORK or REAL_SECOND_WORK
+  local may_back_off = timing.had_long_outage(run) -- for any time, and without a timer
   local reach = settling.longest_timer(run, question.reach or 0) + MIN_HOLD
   local ending ---@type sim.Ending?
   while not ending do
@@ -194,7 +195,8 @@ function settling.wait(run, question)
     local paid_us = changed_us + math.ceil(math.min(hold, patience.paid_seconds) * 1e6)
     local rest_us = math.max(paid_us, changed_us + REST * 1000000)
     local end_us = changed_us + math.ceil(math.max(timers.MAX, last.is_good and 0 or reach) * 1e6)
-    local budget = question.is_decisive and now_us < paid_us and MAX_WORK
+    local is_paid = now_us < paid_us or may_back_off and not last.is_good
+    local budget = question.is_decisive and is_paid and MAX_WORK
       or math.ceil(patience.spare(began_work, hold))
     -- Only nodes that sleep get beyond the first hour, and their further seconds are free.
     local left = budget - (work_of(run) - began_work) - looks_work

@@ -120,7 +120,7 @@ local function wait(run, checked, lacking)
   end
   local settled = settling.wait(run, {
     first = { is_good = false, is_read = true, extent = settling.extent(checked.result) },
-    look = look, is_decisive = run.opts.recovery ~= nil or timing.had_long_outage(run),
+    look = look, is_decisive = run.opts.recovery ~= nil,
     deadlines = { timing.back_off(run), run.opts.recovery } })
   if not settled.last.is_good then
     return { wait = settling.in_vain(run, settled) }

@@ -290,6 +290,14 @@ describe("a run of one of Maelstrom's workloads", function()
     assert.equal("VALID", test(words .. " " .. option)[KEY].mark)
   end)
 
+  it("only explains a loss after a long outage, so it does not pay for an hour", function()
+    local script = SHY:format("false") .. " node.every(0.01, node.now)"
+    local found = test(sh:write("shy.lua", script) .. " -w g-set --node-count 2 --time-limit 30 "
+      .. "--faults partition:n1@1-25")
+    assert.equal("INVALID", found[KEY].mark)
+    assert.matches("still missing %d%d%d s after", json.encode(found))
+  end)
+
   it("calls no value late that only a probe's write would bring", function()
     local script = SHY:format("has_late_add"):gsub("values:add", "has_late_add = reads > 0 %0")
     assert.equal("history",
