@@ -51,14 +51,16 @@ end
 ---@param value any
 ---@return integer
 function hashes.stored(value)
-  if type(value) == "userdata" or getmetatable(value) == RAW then -- hash it as `load` would see it
+  local kind = type(value)
+  if kind == "userdata" or getmetatable(value) == RAW then -- hash it as `load` would see it
     local ok, text = pcall(json.encode, value)
     value = not ok and {} or json.decode(text)
+    kind = type(value)
   end
-  if type(value) == "string" then
+  if kind == "string" then
     return #value <= MAX_TEXT and value:find("^[[{]") and hashes.exact(value) or hash_scalar(value)
   end
-  return type(value) == "table" and pair(TABLE, 0) or hash_scalar(value)
+  return kind == "table" and pair(TABLE, 0) or hash_scalar(value)
 end
 
 return hashes

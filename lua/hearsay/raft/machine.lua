@@ -193,8 +193,9 @@ function Machine:run(operation)
   if not ok then
     result, err = nil, result
   end
-  shortage.check(shortages, not errors.is(err) and err)
-  if err ~= nil and errors.is(err) then
+  local is_refusal = err ~= nil and errors.is(err)
+  shortage.check(shortages, not is_refusal and err)
+  if is_refusal then
     self.refused_at = self.applied + 1
   elseif err ~= nil then
     node.log("raft: a change could not be applied: %s", tostring(err))
@@ -282,7 +283,7 @@ function Machine:apply(index, entry)
     node.always(time_us >= self.time_us, "raft: the time never goes back", self.time_us, time_us)
   end
   self.time_us = time_us
-  local count = self:apply_due(index)
+  local count = self.schedule:next_us() and self:apply_due(index) or 0
   if is_new then
     count = count + 1
     local operation = digest.copy(command.operation) -- `apply` may keep and change it

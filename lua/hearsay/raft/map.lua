@@ -32,6 +32,7 @@ local TABLES <const> = "hearsay.shards" -- a list of 1 or SHARDS shards, with fr
 local UNDOS <const> = "hearsay.undos" -- each shard's Undo, kept only while an iterator needs it
 local MASK <const> = "hearsay.mask" -- selects the bits of a key's hash that choose its shard
 local ROOM <const> = "hearsay.room" -- how many more keys can be added before the split
+local HAS_COPIES <const> = "hearsay.has_copies" -- whether any value may need to be thawed
 -- The checksum with which the simulator compares replicas. Outside the simulator, Raft removes this
 -- field.
 local CHECKSUM <const> = "hearsay.checksum"
@@ -54,7 +55,7 @@ local map = {}
 ---@return hearsay.raft.map.Map
 function map.new()
   return setmetatable({ [TABLES] = { {} }, [UNDOS] = setmetatable({}, WEAK), [MASK] = 0,
-    [ROOM] = SPLIT_AT, [CHECKSUM] = 0 }, Map)
+    [ROOM] = SPLIT_AT, [HAS_COPIES] = false, [CHECKSUM] = 0 }, Map)
 end
 
 --- Returns the value of a key.
@@ -62,7 +63,10 @@ end
 ---@return any value nil if there is none
 function Map:get(key)
   local place = self[MASK] > 0 and type(key) == "string" and (hash(key) & self[MASK]) + 1 or 1
-  return copies.thaw(self[TABLES][place][key])
+  if self[HAS_COPIES] then
+    return copies.thaw(self[TABLES][place][key])
+  end
+  return self[TABLES][place][key]
 end
 
 ---@param self hearsay.raft.map.Map
@@ -79,10 +83,10 @@ end
 
 -- Returns what a key and its value contribute to the checksum.
 ---@param key_hash integer
----@param frozen hearsay.internal.copies.Frozen
+---@param value any
 ---@return integer
-local function share(key_hash, frozen)
-  return frozen == nil and 0 or hashes.pair(key_hash, hashes.stored(copies.thaw(frozen)))
+local function share(key_hash, value)
+  return value == nil and 0 or hashes.pair(key_hash, hashes.stored(value))
 end
 
 --- Sets the value of a key.
@@ -92,18 +96,25 @@ function Map:set(key, value)
   if type(key) ~= "string" then
     error("map:set: expected a key, a string, got " .. type(key), 2)
   end
-  value = copies.freeze(value)
+  local kind = type(value)
+  if kind == "table" or kind == "userdata" then
+    value, self[HAS_COPIES] = copies.freeze(value), true
+  end
   if self[MASK] == 0 and self[TABLES][1][key] == nil then
     self[ROOM] = self[ROOM] - 1
     if self[ROOM] < 0 then
       split(self)
     end
   end
-  local key_hash = hash(key)
+  local key_hash = (self[CHECKSUM] or self[MASK] > 0) and hash(key) or 0
   local place = (key_hash & self[MASK]) + 1
   local shard, undo = self[TABLES][place], self[UNDOS][place]
   if self[CHECKSUM] then
-    self[CHECKSUM] = self[CHECKSUM] - share(key_hash, shard[key]) + share(key_hash, value)
+    local old, new = shard[key], value
+    if self[HAS_COPIES] then
+      old, new = copies.thaw(old), copies.thaw(new)
+    end
+    self[CHECKSUM] = self[CHECKSUM] - share(key_hash, old) + share(key_hash, new)
   end
   if undo and undo.latest[key] == nil then
     undo.latest[key] = shard[key] == nil and ABSENT or shard[key]

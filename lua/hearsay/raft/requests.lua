@@ -22,6 +22,7 @@ local send_window = require "hearsay.raft.send_window"
 
 local REQUEST_BYTES = 40 -- of a request in a message, besides its operation
 local SHARE = 0.7 -- of the deadline, that a request should take at most
+local MIN_WAIT = 0.001 -- seconds
 local BACKOFF = 1.5 -- factor from one wait to the next
 
 ---@class raft.Requests
@@ -99,9 +100,11 @@ function Request:__close()
   owner.open[self.number] = nil
   owner.admission:leave(self.bytes)
   owner.send_window:leave(self, self.is_done and not self.is_refused)
-  while owner.floor <= owner.last and not owner.open[owner.floor] do
-    owner.floor = owner.floor + 1
+  local open, floor, last = owner.open, owner.floor, owner.last
+  while floor <= last and not open[floor] do
+    floor = floor + 1
   end
+  owner.floor = floor
 end
 
 local function finish(request, result, err)
@@ -133,20 +136,22 @@ end
 
 -- Forwards a request until it is done or its deadline has passed.
 function Requests:await(request)
-  local timeout = math.max(self.server.options.retry, 2 * self.server.timing.rtt)
+  local retry, rtt = self.server.options.retry, self.server.timing.rtt
+  local timeout = retry > 2 * rtt and retry or 2 * rtt
   local wait = timeout
   while not request.is_done and node.now() < request.deadline do
     if self:is_due(request) then
       self:forward(request)
       wait, timeout = timeout, timeout * BACKOFF
     else
-      wait = math.min(wait, self.server.options.retry / 2)
+      wait = math.min(wait, retry / 2)
     end
-    local left = request.deadline - node.now()
     if not request.is_done then
-      request.changed:wait(math.max(request.is_settled and left or math.min(wait, left), 0.001))
+      local left = request.deadline - node.now()
+      local seconds = (request.is_settled or left < wait) and left or wait
+      request.changed:wait(seconds > MIN_WAIT and seconds or MIN_WAIT)
     end
-    if self:is_readable(request) then
+    if request.index and self:is_readable(request) then
       finish(request, true)
     end
   end
@@ -167,11 +172,13 @@ end
 function Requests:ask(operation, bytes)
   dispatch.note_effect() -- this task may apply entries, which a full memory must not refuse
   local server, began = self.server, node.now()
-  if server.machine.verdict.is_outvoted then
-    server.machine.verdict:await_repair(began + server.timing.request_timeout / 2)
+  local machine = server.machine
+  local trouble = machine:why_unavailable()
+  if trouble and machine.verdict.is_outvoted then
+    machine.verdict:await_repair(began + server.timing.request_timeout / 2)
+    trouble = machine:why_unavailable()
   end
-  local trouble = server.machine:why_unavailable()
-  local may_wait = server.machine.setup:note_request()
+  local may_wait = machine.setup:note_request()
   if trouble and not may_wait then
     return nil, errors.new("temporarily_unavailable", for_client(trouble))
   elseif not self.admission:has_room(bytes) then

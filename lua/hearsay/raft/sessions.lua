@@ -131,11 +131,12 @@ function Sessions:save()
   for _, origin in ipairs(sorted.keys(self.origins)) do
     for _, name in ipairs(sorted.keys(self.origins[origin])) do
       local session, numbers = self.origins[origin][name], json.array()
-      for _, number in ipairs(sorted.keys(session.marks)) do
+      for number in pairs(session.marks) do
         if number >= session.floor then
-          table.insert(numbers, number)
+          numbers[#numbers + 1] = number
         end
       end
+      table.sort(numbers)
       table.insert(rows, { origin, name, session.term, session.floor, numbers })
     end
   end
