@@ -154,20 +154,21 @@ end
 --- Why this server cannot serve, if it cannot.
 -- @treturn ?string
 function Machine:why_unavailable()
-  if self.failure and self.is_halted then
+  if not self.failure then
+    return self.verdict.is_outvoted and self.verdict:why_unavailable() or nil
+  elseif self.is_halted then
     return self.failure
-  elseif self.failure then
-    return ("cannot apply entry %d: %s; %s"):format(self.failed_at, describe(self.failure),
-      self:can_retry() and "it tries again" or "restart the node")
   end
-  return self.verdict:why_unavailable()
+  return ("cannot apply entry %d: %s; %s"):format(self.failed_at, describe(self.failure),
+    self:can_retry() and "it tries again" or "restart the node")
 end
 
---- Why snapshots keep failing, if they do.
+--- Why the state cannot be saved, if the last snapshot or the last comparison has shown that.
 -- @treturn ?string
 function Machine:why_unsaved()
-  if self.failed_saves > 1 then
-    return "snapshots keep failing, so the log grows: " .. describe(self.save_error)
+  local why = self.failed_saves > 0 and self.save_error or self.comparison.save_error
+  if why then
+    return "snapshots fail, so the log grows: " .. describe(why)
   end
 end
 
@@ -465,6 +466,7 @@ function Machine:write_snapshot(is_checkpoint)
   if snapshot_text.write(server, self.draft, head, self.state) then
     server:compact(self.draft, is_checkpoint)
     self.first_state, self.failed_saves, self.save_retry_at = false, 0, math.huge
+    self.comparison.save_error = nil
   end
   self:end_save()
 end

@@ -439,15 +439,15 @@ describe("a Raft machine's snapshots", function()
     assert.equal(0, server.log.snapshot.index)
   end)
 
-  it("are tried again after a failure, and are a problem from the second one on", function()
+  it("are tried again after a failure, and are a problem until one succeeds", function()
     local host, server = bench.follower({ snapshot = 1, election = 100 })
     host.list, host.expects_errors = { print }, true
     commit(host, { { 1, false } })
     host:run(9.5)
-    assert.same({ 1, {} }, { #host.errors, host.health })
+    assert.same({ 1, 1 }, { #host.errors, #host.health })
     host:run(19)
     assert.same({ 2, 1 }, { #host.errors, #host.health, host.not_serving })
-    assert.matches("^true raft: snapshots keep failing.*cannot save the state", host.health[1])
+    assert.matches("^true raft: snapshots fail.*cannot save the state", host.health[1])
     assert.not_matches("max%-memory", host.health[1])
     host.list = {}
     host:run(4)
