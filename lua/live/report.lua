@@ -38,8 +38,8 @@ local function passed_over(folder)
   return nil
 end
 
--- Returns whether a script that has started has no file, so that its data is only in memory. We
--- cannot know that of another program, which may write anywhere.
+-- Returns whether a script that has started has no file, so that its data is in memory or in a
+-- service. We cannot know that of another program, which may write anywhere.
 ---@param host table
 ---@return true?
 local function is_in_memory(host)

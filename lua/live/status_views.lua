@@ -107,9 +107,11 @@ local function in_memory(nodes)
     end
   end
   if ids[2] then
-    return table.concat(ids, " ") .. " have opened no file, and keep their data in memory"
+    return table.concat(ids, " ") .. " have opened no file, and keep their data in memory, "
+      .. "except what they write to a service"
   end
-  return ids[1] and ids[1] .. " has opened no file, and keeps its data in memory"
+  return ids[1] and ids[1] .. " has opened no file, and keeps its data in memory, "
+    .. "except what it writes to a service"
 end
 
 ---@param status live.ClusterStatus

@@ -83,7 +83,8 @@ describe("the disk of a node of ./live", function()
       machines.stop(cluster:boot_all({ "a" }), "KILL")
       sh:run("mkdir b; touch b/store", { cwd = sh:path(name) }) -- no folder can be made there
       assert.equal("n0", cluster:boot("b"):id())
-      assert.matches("\nn0 has opened no file, and keeps its data in memory\n",
+      assert.matches("\nn0 has opened no file, and keeps its data in memory, except what it "
+        .. "writes to a service\n",
         await_status(cluster, "\nhealthy").out)
       assert.is_true(json.decode(cluster:live("status", "--json").out).nodes[1].is_in_memory)
     end)
