@@ -58,7 +58,7 @@ files.internal = {
   "raft.snapshot_text", "raft.status", "raft.timing", "raft.agreement", "raft.comparison",
   "raft.codec", "raft.server", "raft.facts", "raft.send_window", "raft.state", "raft.watchers",
   "raft.clock", "raft.schedule", "raft.hashes", "raft.shortage", "raft.history", "raft.membership",
-  "raft.copies", "raft.handover", "raft.versions", "raft.rescue", "raft.progress",
+  "raft.copies", "raft.handover", "raft.versions", "raft.rescue", "raft.losses", "raft.progress",
   "raft.background", "raft.setup", "raft.log_migration", "raft.snapshot_migration",
   "raft.checkpoints", "raft.stamps", "raft.verdict",
   "crdt.changes", "crdt.delta", "crdt.elements", "crdt.names", "crdt.replica", "crdt.states",

@@ -2,13 +2,14 @@
 -- recovery of a lost disk, see hearsay.raft.rejoin.)
 --
 -- When a script loads a snapshot that another script wrote, the server calls `save` and compares
--- the result with the snapshot. If the data differs, the server halts its machine. So it neither
--- serves that state nor saves it, and the earlier script finds its snapshot intact.
+-- the result with the snapshot. If data is lost (hearsay.raft.losses), the server halts its
+-- machine. So it neither serves that state nor saves it, and the earlier script finds its snapshot
+-- intact.
 --
 -- The server goes on if the script has a higher version than the snapshot, if the snapshot does not
--- name its script, or if the order of `pairs` could explain the difference. The next snapshot would
--- then make any loss permanent. So the server backs the snapshot up (hearsay.raft.copies), and
--- warns the operator.
+-- name its script, or if a default, a clock or the order of `pairs` could explain the difference.
+-- The next snapshot would then make any loss permanent. So the server backs the snapshot up
+-- (hearsay.raft.copies), and warns the operator.
 --
 -- The warning is cleared when a script loads that same snapshot without altering it, or when the
 -- server restarts and finds no backup: the operator has removed it, or it could not be written. The
@@ -18,6 +19,7 @@
 local brief = require "hearsay.brief"
 local copies = require "hearsay.raft.copies"
 local json = require "hearsay.json"
+local losses = require "hearsay.raft.losses"
 local node = require "hearsay"
 local snapshot_text = require "hearsay.raft.snapshot_text"
 local sorted = require "hearsay.sorted"
@@ -32,6 +34,7 @@ local MAX_DECODED = 1 << 20
 ---@field index integer The log index of the snapshot whose data a script has altered.
 ---@field is_problem boolean Whether the altered data makes the node unhealthy. That is the case if
 ---  the script declares a `version`, because such a script should alter data only in `upgrade`.
+---  A default or a clock is no problem.
 ---@field field? string The first field of the state that differs, quoted.
 ---@field failure? string The error that prevented the backup, if there was one.
 
@@ -39,6 +42,8 @@ local MAX_DECODED = 1 << 20
 ---@field index? integer The log index of the snapshot that was checked last.
 ---@field script? string The hash of the script that was running at that check.
 ---@field altered? integer The index of the last snapshot whose data that script has surely altered.
+---@field is_inexact? true That script has lost nothing of a snapshot, but saved other data than it
+---  had loaded.
 ---@field change? raft.Change The change that the node's status warns about.
 
 ---@class raft.Rescue
@@ -61,7 +66,7 @@ function rescue.read(log)
   local checked = last and journal:entries(KEY, last, 1)[1][2] or {}
   local stored = json.encode(checked, true)
   if checked.script ~= assert(log.history).script then
-    checked.altered = nil
+    checked.altered, checked.is_inexact = nil, nil
   end
   return setmetatable({ log = log, checked = checked, stored = stored }, Rescue)
 end
@@ -86,6 +91,13 @@ end
 ---@return boolean
 function Rescue:alters_data()
   return self.checked.altered ~= nil
+end
+
+--- Whether the running script adds a default or the time to the data of a snapshot. Its state may
+--- then differ from that of a server which has not loaded one, although both are right.
+---@return boolean
+function Rescue:is_inexact()
+  return self.checked.is_inexact == true
 end
 
 --- Whether the running script has altered the data of the snapshot at this index.
@@ -200,18 +212,19 @@ local function find_field(log, state)
 end
 
 ---@param machine raft.Machine
-local function refuse(machine)
+---@param field? string
+local function refuse(machine, field)
   local log = machine.server.log
-  local field = find_field(log, machine.state)
   local why = ("does not serve, since a script changed the data of snapshot %d when it loaded "
     .. "it%s. Run the earlier script, or raise `version` above %d"):format(log.snapshot.index,
-    field and ", in the field " .. field or "", machine.versions.group)
+    field and ", in the field " .. brief(field) or "", machine.versions.group)
   node.log("hearsay: warning raft: this node %s", why)
   machine:halt(why)
 end
 
 --- Checks whether the script has altered the snapshot's data. The machine calls this right after it
---- has loaded the snapshot. It may halt the machine. Waits for the disk if it writes a backup.
+--- has loaded the snapshot. It may halt the machine. It waits if data seems lost, and for the disk
+--- if it writes a backup.
 ---@param machine raft.Machine
 ---@param writer? string the hash of the script that wrote the snapshot
 ---@param goes_on? fun(): boolean returns false if the load was abandoned; see snapshot_text.read
@@ -226,25 +239,34 @@ function Rescue:check(machine, writer, goes_on)
   if writer ~= script and not state.is_map then -- a raft.map never alters what it loads
     ok, has_changed = pcall(differs, log, state, goes_on)
   end
+  local must_keep = ok and has_changed == "surely" and writer ~= nil
+    and machine.versions.own <= machine.versions.group
+  local has_lost, field = false, nil
+  if must_keep then
+    local has_looked, answer, name = pcall(losses.find, log, state, goes_on)
+    has_lost, field = not has_looked or answer, name
+  end
   if goes_on and not goes_on() then
     return
   elseif not ok then
     node.log("hearsay: warning raft: cannot check whether the script keeps the data of snapshot "
       .. "%d: %s", index, tostring(has_changed))
     return
-  elseif has_changed == "surely" and writer and machine.versions.own <= machine.versions.group then
-    refuse(machine)
+  elseif has_lost then
+    refuse(machine, field)
     return
   elseif checked.change and checked.change.index == index then
     checked.change = nil
   end
   checked.index, checked.script = index, script
-  if has_changed == "surely" then
+  if must_keep then
+    checked.is_inexact = true
+  elseif has_changed == "surely" then
     checked.altered = index
   end
   if has_changed then
-    self.found = { index = index, is_problem = machine.server.options.version ~= nil,
-      field = find_field(log, state) }
+    self.found = { index = index, field = find_field(log, state),
+      is_problem = machine.server.options.version ~= nil and not must_keep }
   end
   if self.report then
     save(self)

@@ -58,7 +58,7 @@
 -- 13. A server answers no client once a majority has outvoted its state, until it has the
 --     majority's. That majority keeps serving.
 -- 14. A changed script does not serve if an entry that was applied without a Lua error raises one,
---     or if it alters the snapshot that it loads without a higher version.
+--     or if it loses data of the snapshot that it loads, without a higher version.
 -- 15. Entries that a server has appended without a majority of its group never reach that group.
 -- 16. A follower acks only entries that it has compared with those of the current leader.
 -- 17. The group's version rises only when every server's script has the new one, and no script
@@ -95,6 +95,7 @@
 --     membership   records the group's ids, to detect a server that was started without them
 --     versions     upgrades the data once every server runs a newer script
 --     rescue       detects a changed script that alters the snapshot that it loads
+--     losses       tells lost data from a default that `load` adds, or a clock that `save` reads
 --     copies       keeps backups of the state for rescue, verdict and versions
 --     machine      applies the log to the state; sessions detects retried requests
 --     checkpoints  takes snapshots early, so that a changed script applies no entry again

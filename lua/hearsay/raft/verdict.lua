@@ -13,6 +13,8 @@
 -- - If a repaired server is outvoted again, and no server that serves runs its script, that script
 --   is the cause. Another repair would not last, so the server waits for a rollback, or for the
 --   deployment to reach a second server.
+-- - A script that adds a default or the time to the data that it loads (hearsay.raft.rescue) would
+--   always be blamed in that way. So only a majority that includes that script can outvote it.
 --
 -- A durable server stores its standing in the journal, in the last record under the key "standing".
 
@@ -124,6 +126,22 @@ local function find_sources(self, ballots, majority)
   end
 end
 
+-- Whether the way in which this server's script loads and saves explains why it differs from a
+-- majority of other scripts.
+---@param self raft.Verdict
+---@param ballots table<string, raft.Ballot>
+---@param majority integer
+---@return boolean
+local function is_excused(self, ballots, majority)
+  for _, ballot in pairs(ballots) do
+    if ballot.vote == majority and ballot.script == ballots[node.id].script then
+      return false
+    end
+  end
+  local rescue = self.server.log.rescue
+  return rescue ~= nil and rescue:is_inexact()
+end
+
 --- Draws the conclusion from the ballots that have arrived so far.
 ---@param name raft.ComparisonName
 ---@param ballots table<string, raft.Ballot>
@@ -137,7 +155,7 @@ function Verdict:judge(name, ballots)
   -- Only restored disks can make all servers outvoted. No better state is left then.
   if tally.majority == mine or tally.is_unanimous or tally.are_all_outvoted then
     pcall(set, self, nil)
-  elseif name.is_vote and tally.majority then
+  elseif name.is_vote and tally.majority and not is_excused(self, ballots, tally.majority) then
     pcall(set, self, "outvoted")
   end
   if self.is_outvoted and name.is_vote then

@@ -102,7 +102,7 @@
 ---A durable node takes a snapshot when it stops and when changes pause, so that a new script does
 ---not apply old entries again. It also checks a changed script in two ways. It refuses to serve if
 ---an entry that it had applied without a Lua error now raises one, so let `apply` raise for an
----unknown operation. And it refuses if `save` does not return the data that `load` has just got,
+---unknown operation. And it refuses if `save` drops or alters data that `load` has just got,
 ---unless the script has a higher version than that data.
 ---
 ---**Comparing replicas.** All nodes must compute the same state. The simulator compares their

@@ -34,6 +34,28 @@ describe("a harmless edit of a Raft script stops no node", function()
     end)
   end
 
+  for _, edit in ipairs({ 'loads = "default"', 'saves = "time"' }) do
+    it("node by node while clients write, if it " .. edit, function()
+      local bank = quiet({ edit = edit })
+      for i, id in ipairs(bank.ids) do
+        bank:roll(HARMLESS, { id })
+        for _ = 1, 4 do
+          bank:deposit(25, id)
+          bank.nodes:run(1)
+        end
+        assert.equal(RIGHT:gsub("3", 3 + i), bank:balances())
+      end
+    end)
+
+    it("after all nodes crash right after a write, if it " .. edit, function()
+      local bank = quiet({ edit = edit })
+      bank:deposit(100)
+      bank.nodes:kill(bank.ids)
+      bank:start(bank.ids, HARMLESS)
+      assert.equal("400 400 400", bank:balances())
+    end)
+  end
+
   for _, ids in ipairs({ { "n0" }, { "n0", "n1", "n2" } }) do
     it(("if %d of them crash right after a write"):format(#ids), function()
       local bank = new_bank(sh)
@@ -188,11 +210,11 @@ describe("a canary whose `apply` differs for later entries", function()
 end)
 
 describe("invariant 14: a script whose `load` changes the data", function()
-  for loads, field in pairs({ default = "rows", forgets = "balance" }) do
+  for loads, field in pairs({ drops = "rows", forgets = "balance" }) do
     local edit = ("loads = %q"):format(loads)
 
     it("does not serve on the first node, and says why: " .. loads, function()
-      local bank = quiet()
+      local bank = quiet({ rows = 2 })
       assert.equal("- 300 300", bank:roll(edit, { "n0" }))
       assert.matches(('in the field "%s".*raise `version`'):format(field),
         select(2, bank.nodes:ask("n0", { type = "read" })).text)
@@ -200,7 +222,7 @@ describe("invariant 14: a script whose `load` changes the data", function()
     end)
 
     it("leaves the data intact if all nodes run it: " .. loads, function()
-      local bank = quiet()
+      local bank = quiet({ rows = 2 })
       for _ = 1, 2 do
         bank:stop(bank.ids)
         bank:start(bank.ids, edit)

@@ -32,12 +32,53 @@ local NEW, OLD = { sum = 1, tips = { 2 } }, { sum = 1 }
 
 local CHANGED = { OLD, { sum = 0, tips = { 2 } }, { sun = 1, tips = { 2 } },
   { sum = 1, tips = { 2 }, fee = 0 } }
+local LOSING = { OLD, { sum = 0, tips = { 2 } }, { sun = 1, tips = { 2 } },
+  { sum = 1, tips = { 2, 2 } }, { sum = 2, tips = { 1 } }, { sum = 1, fee = 0 } }
+
+-- Deploys a script without a higher version, and waits until it has been checked.
+local function deployed(after, before, options)
+  local host = saving(after, commit(saving(before), 1), options or { version = false })
+  host:run(1.2)
+  return host
+end
 
 describe("A changed script that does not raise its version", function()
+  it("may add defaults, which get a copy and a note", function()
+    local before = { rows = { { id = "a b" }, { id = "c", tags = 1 } }, sum = 0.3 }
+    local after = { rows = { { id = "c", tags = 1 }, { id = "b a", tags = 0 } }, sum = 0.1 + 0.2,
+      closed = false }
+    local host = deployed(after, before, { version = 0 })
+    assert.same({ 1, before, {} },
+      { reported(host, "raft note"), host:copy("snapshot 1"), host.health, host.not_serving })
+  end)
+
+  it("may save the time, but lose nothing beside it", function()
+    local function with_clock(sum)
+      local host
+      local function save()
+        return { at = host and math.floor(host.node.now()) or 0, sum = sum }
+      end
+      host = saving({}, commit(saving({ at = -1, sum = 1 }), 1), { version = false, save = save })
+      host:run(1.2)
+      return host
+    end
+    assert.equal(2, commit(with_clock(1), 2).server.machine.applied)
+    assert.matches('in the field "sum"', with_clock(0).not_serving)
+  end)
+
+  it("does not serve if the data differs, and the search for a loss fails", function()
+    local saves = 0
+    local function save()
+      saves = saves + 1
+      return assert(saves == 1) and OLD
+    end
+    assert.matches("changed the data", deployed(OLD, NEW, { version = 0, save = save }).not_serving)
+  end)
+
   it("invariant 14: neither serves nor saves a Raft snapshot whose data it changes", function()
-    for _, after in ipairs(CHANGED) do
+    for _, after in ipairs(LOSING) do
       for _, version in ipairs({ false, 0 }) do
-        local host = commit(saving(after, commit(saving(NEW), 1), { version = version }), 2)
+        local host = commit(deployed(after, NEW, { version = version }), 2)
         assert.matches("changed the data of snapshot 1.*raise `version` above 0", host.not_serving)
         assert.equal(1, host.server.log.snapshot.index)
         assert.is_nil(saving(NEW, host).not_serving)

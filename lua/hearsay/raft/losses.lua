@@ -1,0 +1,99 @@
+-- Finds the data of a snapshot that the script's state has lost by loading it.
+--
+-- A correct script need not save exactly what it has loaded: `load` may give a missing field a
+-- default, and `save` may add the time. So a difference is a loss only if a value of the snapshot
+-- is gone, and `save` does not change that field by itself.
+--
+-- A value is identified by its path, which consists of the keys that lead to it. Positions in a
+-- list are left out, since they may come from `pairs`. The length of a list counts as a value, so
+-- that a `load` which duplicates items does not pass for one that adds a default.
+
+local digest = require "hearsay.digest"
+local dispatch = require "hearsay.dispatch"
+local hashes = require "hearsay.raft.hashes"
+local json = require "hearsay.json"
+local node = require "hearsay"
+local snapshot_text = require "hearsay.raft.snapshot_text"
+local states = require "hearsay.raft.state"
+
+local TICK = 1.1 -- seconds; a clock that counts whole seconds has moved by then
+local ITEMS, LENGTH = 1, 2 -- the steps of a path that are not keys
+
+--- Gets the hash of a path, the hash of that path with its value, and the path's first key.
+---@alias raft.ValueVisitor fun(path: integer, value: integer, field?: string)
+
+local losses = {}
+
+-- Visits each value of a state.
+---@param next_line fun(): string? returns the state's parts
+---@param has_one_part boolean if false, lengths are left out, since a list may be split anywhere
+---@param visit raft.ValueVisitor
+local function each_value(next_line, has_one_part, visit)
+  local function walk(value, path, field)
+    if type(value) ~= "table" then
+      visit(path, hashes.pair(path, states.tolerant_hash(json.encode(value))), field)
+      return
+    elseif has_one_part and #value > 0 then
+      local length = hashes.pair(path, LENGTH)
+      visit(length, hashes.pair(length, #value), field)
+    end
+    for key, item in pairs(value) do
+      dispatch.next_slice()
+      local name = type(key) == "string" and key or nil
+      walk(item, hashes.pair(path, name and digest.bytes(name) or ITEMS), field or name)
+    end
+  end
+  for line in next_line do
+    walk(json.decode(line), 0, nil)
+  end
+end
+
+--- Compares the log's snapshot with the state that has just loaded it. If values are gone, this
+--- waits for a second, to see whether `save` reads a clock.
+---@param log raft.Log
+---@param state raft.State
+---@param goes_on? fun(): boolean see snapshot_text.in_steps
+---@return boolean has_lost
+---@return string? field the first key of a lost value's path
+function losses.find(log, state, goes_on)
+  local function each(next_line, visit)
+    each_value(snapshot_text.in_steps(next_line, goes_on), state.has_one_part, visit)
+  end
+  local counts, lost = {}, {}
+  each(state:lines(), function(_, value) counts[value] = (counts[value] or 0) + 1 end)
+  local stored = log.snapshots:lines(log.snapshot)
+  stored() -- skip the snapshot's header
+  each(stored, function(path, value, field)
+    counts[value] = (counts[value] or 0) - 1
+    if counts[value] < 0 then
+      lost[path] = { field = field, drift = 0 }
+    end
+  end)
+  if not next(lost) then
+    return false
+  end
+
+  local function add_saved(sign)
+    each(state:lines(), function(path, value)
+      if lost[path] then
+        lost[path].drift = lost[path].drift + sign * value
+      end
+    end)
+  end
+  add_saved(1)
+  node.sleep(TICK)
+  assert(not goes_on or goes_on(), "a snapshot has replaced the state")
+  add_saved(-1)
+  local has_lost, first = false, nil
+  for _, loss in pairs(lost) do
+    if loss.drift == 0 then
+      has_lost = true
+      if loss.field and (not first or loss.field < first) then
+        first = loss.field
+      end
+    end
+  end
+  return has_lost, first
+end
+
+return losses
