@@ -29,6 +29,7 @@ local dispatch = {
   skips_reloads = nil, -- from init: no trial of `save` and `load`, see sim.diagnosis.reloads
   earlier_count = nil, -- from init: the cluster's last size, if today's nodes are no majority of it
   graphs = nil, -- from init: this node's part of each graph file, see sim.graph.declared
+  regions = nil, -- from init: the region of each node, see live.regions
   max_line = node.max_line, -- bytes of the longest message: --max-line, or less if init says so
   is_live = node.is_live, -- whether `hearsay live node` runs this node, so its clients are real
   load_file = node.load_file,
@@ -230,6 +231,7 @@ local function init(msg)
   set_id(id, place - 1, #ids, ids)
   active, dispatch.graphs = until_first_message, msg.body.graphs
   dispatch.skips_reloads, dispatch.earlier_count = msg.body.skips_reloads, msg.body.earlier_count
+  dispatch.regions = type(msg.body.regions) == "table" and msg.body.regions or nil
   dispatch.is_restart = msg.body.is_restart == true
   if type(msg.body.all_started_in) == "number" then
     dispatch.all_started_at = node.now() + msg.body.all_started_in

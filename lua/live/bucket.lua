@@ -6,6 +6,7 @@
 --     data.ID            the disk id of a holder that has data; see live.keepers
 --     formed             the number of nodes, once all have met; see live.peers
 --     left.N             there were N nodes before a minority of them formed a cluster
+--     region.ID          the region of a node, or empty; see live.regions
 --     SERVICE.HEX        a value as JSON; HEX is the JSON of its key
 --     SERVICE.long.HASH  where that subject would be too long: the key, a line feed, the value
 --     lin-tso.ts         empty; its revision is the timestamp

@@ -21,7 +21,8 @@
 --     choosing     The host looks for an id, and writes its claim (live.choice, live.claim).
 --     unconfirmed  It has no valid lease, and checks its claim in the bucket (live.lease). It comes
 --                  back here whenever the lease ends. If the claim names another host, it exits.
---     waiting      It has a lease, and the cluster has not formed yet (live.peers).
+--     waiting      It has a lease, and the cluster has not formed yet (live.peers), or it lacks the
+--                  regions of other nodes (live.regions).
 --     running      It runs the program (live.program), and carries its messages (live.relay).
 --     draining     It got SIGTERM or SIGHUP. It refuses clients, and ends when the node is idle
 --                  (live.drain), or when Raft has handed over (live.program).
@@ -33,8 +34,9 @@
 --     heartbeat  `{holder, at}`, which a host sends to its own id twice a second. NATS keeps the
 --                order, so when a heartbeat comes back, the host has answered all earlier probes.
 --                That renews the lease. A heartbeat of another host makes it check its claim.
---     greeting   `live_here`, between hosts. It has the sender's release, and says whether the
---                cluster has formed: by the bucket, or by the sender's data if the bucket was lost.
+--     greeting   `live_here`, between hosts. It has the sender's release, region and graph, and
+--                says whether the cluster has formed: by the bucket, or by the sender's data if
+--                the bucket was lost.
 --
 -- **Invariants.** Each has a spec in tests/live/units. 4 and 5 hold only while NATS keeps the
 -- bucket. 5 and 6 need a place for the claim file. A host that has none warns unless it has --id.
@@ -52,7 +54,8 @@
 -- 6. A program that keeps data gets an id of a formed cluster only with that id's folder, or with
 --    --id. If NATS has lost the bucket, a host without a folder takes an id provisionally, and
 --    gives it up when a greeting shows that the cluster has run before.
--- 7. No program starts before the cluster has formed. After that, a host waits for no other host.
+-- 7. No program starts before the cluster has formed. After that, a host waits for no other host,
+--    unless it has a region, and the bucket has none for that host.
 -- 8. A drain closes the program's input within --drain seconds, and kills the program 1 s later.
 -- @module live.host
 
@@ -95,7 +98,8 @@ function host.new(parts)
     cuts = {}, -- node to how many cuts drop its messages
     traffic = 0, active_at = -math.huge }, Host)
   self.relay = relays.new(self)
-  self.peers = peers.new(claim, parts.ids, log, function(...) self.relay:send_own(...) end)
+  self.peers = peers.new(claim, parts.ids, log, function(...) self.relay:send_own(...) end,
+    opts.region)
   return self
 end
 
@@ -160,9 +164,9 @@ function Host:tend_program(now)
     self:give_up_id()
   elseif program.child.process then
     why = program:watch(now)
-  elseif self.peers.is_formed and self.lease.is_valid and not self.drain
+  elseif self.peers:are_known() and self.lease.is_valid and not self.drain
     and program.child:is_due(now) then
-    why = select(2, program:start(self.peers:earlier_count()))
+    why = select(2, program:start(self.peers:earlier_count(), self.peers.regions:all()))
   end
   if why then
     self:lose_program(why)
@@ -209,6 +213,7 @@ function Host:tick(now)
   self:tend_services(now)
   if self.lease.is_valid then
     self.keeper:tick(now, self.folder)
+    self.peers:set_graph(self.program:graph())
     self.peers:tick(now, self.lease.epoch, self.folder)
     self.folder:lock() -- a host that wanted the same id may have had the lock when we claimed it
     local _, why = self.folder:write_claim(self.claim.disk, self.claim.bucket_id)

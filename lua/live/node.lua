@@ -10,6 +10,7 @@ local lists = require "sim.base.lists"
 local logs = require "live.log"
 local program = require "cli.program"
 local claims = require "live.claim"
+local regions = require "live.regions"
 local waiting = require "live.waiting"
 
 local ENDED = 1
@@ -35,6 +36,8 @@ local node = {
       help = "Number of nodes in the cluster, called n0, n1, .." },
     { name = "id", takes = "ID", shown = "its folder's id, or a free id",
       help = "The id of this node" },
+    { name = "region", takes = "NAME", parse = regions.parse, shown = "none",
+      help = "The region of this node. A script's graph function gets the regions of all nodes" },
     { name = "restart", help = "Start the program again when it ends" },
     { name = "drain", takes = "S", parse = kinds.number(0, 1000000), default = 9,
       help = "After SIGTERM, the most seconds in which the node still talks to the others" },

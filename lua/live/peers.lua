@@ -1,4 +1,5 @@
---- Tracks the other hosts of a cluster: whether all have met, and which releases they run.
+--- Tracks the other hosts of a cluster: whether all have met, which releases they run, and
+-- whether their scripts have built the same graph.
 --
 -- On a cluster's first start, no program may run until all hosts are there. On later starts, a host
 -- must not wait for the others, since some may be down. See invariant 7 of live.host.
@@ -9,6 +10,7 @@
 -- @module live.peers
 
 local command_line = require "hearsay.command_line"
+local regions = require "live.regions"
 local releases = require "live.releases"
 
 local GREETING = 1 -- seconds between two greetings to a missing host
@@ -21,6 +23,9 @@ local peers = { RELEASE = command_line.node().version }
 ---@field log live.Log
 ---@field send fun(dest: string, body: table)
 ---@field releases table<string, string|false> each node's release; false until it has greeted us
+---@field regions live.Regions
+---@field graph? string names the graph that our script has built; see live.program
+---@field graphs table<string, string?> the same for the other nodes, as their greetings say
 ---@field is_formed boolean
 ---@field is_forgotten? boolean true if our data shows that the cluster has run before, but the
 ---   bucket has no record of that
@@ -83,10 +88,12 @@ end
 ---@param ids string[] the ids of all nodes
 ---@param log live.Log
 ---@param send fun(dest: string, body: table)
+---@param region? string the value of --region
 ---@return live.Peers
-function peers.new(claim, ids, log, send)
+function peers.new(claim, ids, log, send, region)
   local self = setmetatable({ claim = claim, ids = ids, log = log, send = send, releases = {},
-    is_formed = false, next_greeting = 0 }, Peers)
+    regions = regions.new(claim, ids, log, region), graphs = {}, is_formed = false,
+    next_greeting = 0 }, Peers)
   for _, id in ipairs(ids) do
     self.releases[id] = id == claim.id and peers.RELEASE
   end
@@ -97,7 +104,28 @@ end
 ---@param is_answer? boolean
 function Peers:greet(id, is_answer)
   self.send(id, { type = "live_here", is_answer = is_answer or false, release = peers.RELEASE,
-    formed = self.is_formed and #self.ids or nil, is_forgotten = self.is_forgotten })
+    formed = self.is_formed and #self.ids or nil, is_forgotten = self.is_forgotten,
+    region = self.regions.own, graph = self.graph })
+end
+
+--- Notes which graph our script has built. The next tick greets the other hosts with that news.
+---@param graph string?
+function Peers:set_graph(graph)
+  if graph and graph ~= self.graph then
+    self.graph, self.graphs, self.greeted_in = graph, {}, nil
+  end
+end
+
+---@param src string
+---@param graph any the field of a greeting
+function Peers:compare_graph(src, graph)
+  if type(graph) ~= "string" or not self.graph or graph == self.graphs[src] then
+    return
+  elseif graph ~= self.graph then
+    self.log:say(("warning: %s has built the graph %s, and this node %s. See hearsay help "
+      .. "graphs#regions-on-real-nodes"):format(src, graph:sub(1, 200), self.graph))
+  end
+  self.graphs[src] = graph
 end
 
 --- Handles the greeting `live_here` from another host, and answers it unless it is itself an
@@ -115,6 +143,8 @@ function Peers:receive_greeting(src, body)
     self.log:say(("%s: %s runs %s, and this node %s"):format(news, src, release, peers.RELEASE))
   end
   self.releases[src] = release
+  self.regions:learn(src, body.region)
+  self:compare_graph(src, body.graph)
   if body.is_forgotten == true and not self.is_formed then
     self.earlier_member = src
   end
@@ -155,6 +185,12 @@ function Peers:look_up(folder)
     self.is_forgotten = size == 0 or nil
     self:form("the cluster has run before")
   end
+end
+
+--- Whether the host knows enough of the other nodes to start its program.
+---@return boolean
+function Peers:are_known()
+  return self.is_formed and not self.regions:unknown()[1]
 end
 
 --- Returns the number of nodes with which the cluster last ran, if the current nodes are not a
@@ -200,6 +236,9 @@ function Peers:tick(now, epoch, folder)
         self:greet(id)
       end
     end
+  end
+  if self.is_formed then
+    self.regions:tick(now)
   end
   local bucket = self.claim.bucket
   if self.is_formed and self.found_size and self.recorded_in ~= bucket.id then

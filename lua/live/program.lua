@@ -9,6 +9,7 @@
 --     false WHY         the part does not serve
 --     note TEXT         the part is healthy, and the status shows the text
 --     catches up        the part serves, but clients should prefer another node (live.standby)
+--     builds NAME       the part is a graph, which has this name on all nodes that build it alike
 --     needs IDS         the part waits for these nodes. Only the simulator reads this
 --     takes live_stop   the part wants that request when a drain begins, and replies once the
 --                       program may end
@@ -58,6 +59,7 @@ local programs = { INIT = "live" } -- the `src` of the host's own messages to th
 ---@field problems table<string, string> for each part that serves but is unhealthy, the problem
 ---@field notes table<string, string> for each healthy part that has a note for the operator, the
 ---   note
+---@field graphs table<string, string> for each graph that the script has built, its name
 ---@field lagging table<string, string> the parts that are catching up
 ---@field takes_stop? boolean true if the program has asked for live_stop, and has not yet got it
 ---@field takes_drain? boolean true if the program has asked for live_drain, and has not yet got it
@@ -100,7 +102,7 @@ function programs.new(command, folder, claim, ids, log)
     child = children.new(command, environment(folder)), calls = calls.new(),
     measures = measures.new(log), outages = {}, has_answered = false, has_run = false, unread = 0,
     read = 0, read_at = 0, problems = {}, notes = {}, lagging = {}, overloads = {}, refused = 0,
-    errors = 0 }, Program)
+    graphs = {}, errors = 0 }, Program)
 end
 
 ---@return boolean
@@ -122,19 +124,21 @@ end
 
 --- Starts the program and sends it init.
 ---@param earlier_count? integer the result of Peers:earlier_count
+---@param regions? table<string, string> the region of each node
 ---@return boolean? ok
 ---@return string? why
-function Program:start(earlier_count)
+function Program:start(earlier_count, regions)
   self.script, self.errors, self.last_error = script_hash(self.child.command), 0, nil
   local ok, why = self.child:start()
   if ok then
     self.has_answered, self.read_at, self.measures = false, machine.now(), measures.new(self.log)
     self.outages, self.problems, self.notes, self.takes_stop = {}, {}, {}, false
     self.lagging, self.overloads, self.takes_drain = {}, {}, false
-    self.calls, self.has_opened_log = calls.new(), false
+    self.calls, self.has_opened_log, self.graphs = calls.new(), false, {}
     self:feed(json.encode({ src = programs.INIT, dest = self.id, body = { type = "init", msg_id = 1,
       node_id = self.id, node_ids = self.ids, max_line = self:max_line(),
       earlier_count = self:is_script() and earlier_count or nil,
+      regions = self:is_script() and regions or nil,
       -- Sending to a node that has not started is harmless.
       all_started_in = self:max_line() and 0 } }))
   end
@@ -234,6 +238,7 @@ function Program:take_diagnostics()
       self.problems[subject] = value:match("^true (.+)")
       self.notes[subject] = value:match("^note (.+)")
       self.lagging[subject] = value:match("^catches up$")
+      self.graphs[subject] = value:match("^builds (.+)")
       self.takes_stop = self.takes_stop or value == "takes live_stop"
       self.takes_drain = self.takes_drain or value == "takes live_drain"
       self.overloads[subject] = value:match("^refused (%d+)$")
@@ -278,6 +283,12 @@ end
 ---@return string?
 function Program:note()
   return joined(self.notes)
+end
+
+--- Returns a name for the graphs that the script has built, once it has answered init.
+---@return string?
+function Program:graph()
+  return self.has_answered and joined(self.graphs) or nil
 end
 
 ---@return {text: string, age_seconds: integer}?

@@ -19,7 +19,7 @@ function report.state_of(host)
     return "draining"
   elseif not host.lease.is_valid then
     return "unconfirmed"
-  elseif not host.peers.is_formed then
+  elseif not host.peers:are_known() then
     return "waiting"
   end
   local state = host.program:state()
@@ -65,6 +65,7 @@ function report.of(host)
     latest_script_error = program:latest_error(),
     problem = process and program:problem(), note = process and program:note(),
     machine = utf8.len(name) and name or host.claim.machine, pid = pid, release = peers.RELEASE,
+    region = host.opts.region, graph = process and program:graph(),
     subjects = releases.SUBJECTS, is_in_memory = is_in_memory(host),
     uptime_seconds = math.floor(machine.now() - host.started_at),
     restarts = math.max(0, program.child.starts - 1),

@@ -19,10 +19,10 @@ local REQUEST = '{"type":"live_status"}'
 local status = {
   summary = "list the nodes, and check the cluster's health",
   usage = { "[OPTIONS]" },
-  about = { "Shows each node's state, machine, release, uptime, restarts, traffic, drops and "
-    .. "memory, and its script's hash, errors and measures. The cluster is healthy if all nodes "
-    .. "are ready, report no problem, and run one release or two consecutive ones, and if "
-    .. "requests to `any` and to the services are answered." },
+  about = { "Shows each node's state, machine, release, uptime, restarts, traffic, drops, memory "
+    .. "and region, and its script's hash, errors and measures. The cluster is healthy if all "
+    .. "nodes are ready, report no problem, have built the same graph, and run one release or two "
+    .. "consecutive ones, and if requests to `any` and to the services are answered." },
   examples = { { "how is the cluster?", "status" }, { "for Prometheus", "status --prometheus" } },
   options = clusters.with_options({
     { name = "json", help = "Print JSON" },
@@ -150,6 +150,24 @@ local function differences(nodes, field)
   return parts[2] and table.concat(parts, "; "), values
 end
 
+-- Returns a problem if the nodes disagree about their graph, or if only some have a region.
+---@param nodes table[]
+---@return string?
+local function graph_problem(nodes)
+  local running = lists.filter(nodes, function(node) return node.release end)
+  local without = lists.map(running, function(node)
+    return not node.region and node.node_id or nil
+  end)
+  local graphs = differences(nodes, "graph")
+  if without[1] and #without < #running then
+    return ("--region is missing on %s, so a node that starts now gets no regions")
+      :format(table.concat(without, " "))
+  end
+  return graphs and ("the nodes have built different graphs: %s. Restart those that began with "
+    .. "another topology or other regions; see hearsay help graphs#regions-on-real-nodes")
+    :format(graphs)
+end
+
 -- Detects that the machines were started with mixed-up ids: every node has started empty, beside
 -- data that no node uses. If only some nodes have, we report nothing, since they may be
 -- replacements on machines that had another id before.
@@ -220,10 +238,8 @@ local function collect(cluster, seconds)
   if sizes then
     table.insert(problems, "--nodes differs: " .. sizes)
   end
-  local id_problem = wrong_ids(nodes, answers)
-  if id_problem then
-    table.insert(problems, id_problem)
-  end
+  lists.append(problems, { wrong_ids(nodes, answers) })
+  lists.append(problems, { graph_problem(nodes) })
   local store_problem, lacks_jetstream = streams.of(cluster):problem()
   if lacks_jetstream then
     store_problem = services_problem(cluster, seconds)

@@ -2,6 +2,8 @@
 -- @module live.status_views
 
 local layout = require "cli.layout"
+local lists = require "sim.base.lists"
+local sorted = require "hearsay.sorted"
 
 local STALE = 10 -- the table shows a measure's age if it is older than this many seconds
 local WIDTH = 80 -- lines are kept within this many columns where possible
@@ -114,6 +116,22 @@ local function in_memory(nodes)
     .. "except what it writes to a service"
 end
 
+-- Lists the nodes of each region. The table has no room for another column.
+---@param nodes table[]
+---@return string[] lines
+local function regions_of(nodes)
+  local ids, lines = {}, {}
+  for _, node in ipairs(nodes) do
+    if node.region then
+      lists.add(ids, node.region, node.node_id)
+    end
+  end
+  for i, region in ipairs(sorted.keys(ids)) do
+    lines[i] = ("region %s: %s"):format(layout.clean(region), table.concat(ids[region], " "))
+  end
+  return lines
+end
+
 ---@param status live.ClusterStatus
 ---@return string
 function views.screen(status)
@@ -121,9 +139,10 @@ function views.screen(status)
   if lines[1] and layout.columns(lines[1]) > WIDTH then
     lines = table_of(status.nodes, " ")
   end
-  local scripts = scripts_of(status.nodes)
-  if scripts[1] then
-    lines[#lines + 1] = "\n" .. table.concat(scripts, "\n")
+  for _, section in ipairs({ regions_of(status.nodes), scripts_of(status.nodes) }) do
+    if section[1] then
+      lines[#lines + 1] = "\n" .. table.concat(section, "\n")
+    end
   end
   local gap = "\n"
   for _, node in ipairs(status.nodes) do
@@ -231,6 +250,9 @@ function views.prometheus(status)
   of_nodes("node_info", "The node's state, machine and release.", function(node, add)
     add(label("state", node.state) .. label("machine", node.machine)
       .. label("release", node.release), 1)
+  end)
+  of_nodes("node_region_info", "The node's region.", function(node, add)
+    add(label("region", node.region), node.region and 1)
   end)
   of_nodes("node_script_info", "The hash of the node's script.", function(node, add)
     add(label("script", node.script), node.script and 1)

@@ -47,6 +47,8 @@ function own_graph.declare(wanted)
   elseif type(wanted) == "table" then
     dispatch.declare("topology nodes",
       table.concat(require("hearsay.internal.graph.names").of_table(wanted), ","))
+  else
+    dispatch.declare("topology function", "true")
   end
 end
 
@@ -66,7 +68,13 @@ local function build(wanted, needs_hops)
     end
     wanted = files.find(wanted --[[@as string]], arg[0], files.read)
   end
-  local built, warning = graphs.for_script(wanted, cluster.ids, { read = files.read, run = dofile })
+  local live_graph = dispatch.is_live and require "hearsay.gossip.live_graph"
+  local built, warning = graphs.for_script(wanted, cluster.ids, { read = files.read, run = dofile,
+    regions = require("hearsay.internal.copies").of(dispatch.regions)
+      or live_graph and live_graph.missing_regions() or nil })
+  if live_graph then
+    live_graph.report(graphs.name_of(wanted), built.neighbours)
+  end
   return { neighbours = built.neighbours[node.id], warning = warning,
     hops = needs_hops and graphs.hops(built.neighbours, cluster.ids, from) or nil,
     centre = needs_hops and graphs.centre(built.neighbours, cluster.ids) or nil }

@@ -169,8 +169,7 @@ local function build(name, ids, seed, regions)
   local what = found.error and "a real node cannot build it: " .. found.error.text
     or found.disagreement
     and "the nodes build different graphs: " .. disagreement.describe(found.disagreement)
-  built.warning = what and ("as a script's topology, %s. %s"):format(what,
-    found.error and found.needs_regions and disagreement.REGIONS or disagreement.ADVICE)
+  built.warning = what and ("as a script's topology, %s. %s"):format(what, disagreement.ADVICE)
   return built
 end
 

@@ -29,7 +29,7 @@ local function of_file(file)
     return { kind = "graph fails", node = found.error.node,
       summary = format.clean("a real node cannot build the graph " .. file.name),
       text = ("as a real node it would fail init: %s. %s"):format(found.error.text,
-        found.needs_regions and disagreement.REGIONS or disagreement.ADVICE) }
+        disagreement.ADVICE) }
   end
   return found.disagreement and different("topology " .. file.name, found.disagreement)
 end

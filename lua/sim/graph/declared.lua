@@ -18,6 +18,7 @@ local sources = require "sim.base.sources"
 ---@field nodes string[]? the nodes that the script's graph names, if that graph is a table
 ---@field files {name: string, script: string, node: string}[]
 ---@field is_own boolean? true if a script chooses its own graph, and ignores the topology message
+---@field is_function boolean? true if a function in a script builds its graph
 ---@field is_replaced boolean? true if a message handler has replaced the chosen neighbours
 ---@field policy sim.graph.Policy? the policy of hearsay.gossip that the script uses
 
@@ -67,6 +68,7 @@ function declared.of(world)
   end
   found.policy, found.is_replaced = policy_of(values, unused), values["topology replaced"] ~= nil
   found.is_own = values["own topology"] ~= nil
+  found.is_function = values["topology function"] ~= nil
   return found
 end
 

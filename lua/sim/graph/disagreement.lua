@@ -22,9 +22,6 @@ disagreement.ADVICE = "Each node builds the graph itself, so all must get the sa
   .. "function(ids, random), and call that random in place of math.random. Use ipairs in place of "
   .. "pairs, and neither the clock nor node.id."
 
-disagreement.REGIONS = "Real nodes have no regions. Make the file work without them, or pass it to "
-  .. "--topology."
-
 ---@param list string[]
 ---@return table<string, true?>
 local function set_of(list)

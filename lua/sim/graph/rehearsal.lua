@@ -119,9 +119,8 @@ local function rehearse(stage, known, seed)
   local found = { builds = differs and builds or nil, relative_path = builds[1].relative_path,
     draws_random = builds[1].draws_random or nil }
   if next(stage.regions or {}) then
-    local plain, why = build_at(stage, seed, 1, known)
+    local plain = build_at(stage, seed, 1, known)
     found.needs_regions = not plain or plain.hash ~= builds[1].hash
-    found.error = why and { node = ids[1], text = why }
   end
   if differs and #builds == #ids then
     found.disagreement = disagreement.at_ends(lists.map(builds, function(build)

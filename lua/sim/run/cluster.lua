@@ -54,7 +54,7 @@ end
 --   - first_delay: the longest extra delay of the first node, in seconds; default 0
 --   - contend: whether nodes that are still starting delay the later ones, as processes do
 --   - starts_as_maelstrom: whether `init` has only Maelstrom's fields, also for a script
---   - regions: by id, for a script's graph file
+--   - regions: by id, for a script's graph file or function
 --   - warn: called with the kind, node and text of each warning, see sim.base.warnings
 --   - on_world: called with the world before it has nodes
 --   - note: called with each incident, see sim.record.incidents
@@ -131,6 +131,7 @@ function cluster.new(options)
     end
     now = start.time
   end
+  self.regions = declared.of(world).is_function and next(options.regions or {}) and options.regions
   self.graph_files, why = failure.catch(declared.read_files, self, options.regions)
   return self.graph_files and self, why
 end
@@ -258,6 +259,7 @@ function Cluster:init_one(id, done, all_started_in, is_restart)
     body.max_line = self.max_line -- see hearsay.flow
     body.all_started_in = all_started_in or 0 -- see node.all_started
   end
+  body.regions = self.is_script(id) and self.regions or nil -- see hearsay.gossip.own_graph
   body.is_restart = self.is_script(id) and is_restart or nil -- see hearsay.raft.log
   body.skips_reloads = self.is_script(id) and self.opts.skips_reloads or nil
   for name, value in pairs(self.servers and self.servers.init_fields[id] or {}) do

@@ -1,0 +1,47 @@
+--- Tells the host of a real node about the graphs that its script builds. The hosts compare these
+--- reports, and show them in the cluster's status (live.program).
+
+local digest = require "hearsay.digest"
+local dispatch = require "hearsay.dispatch"
+
+local live_graph = {}
+
+local count = 0 -- a script may have several graphs
+
+-- Returns a hash of a graph's links, whatever the order of the lists of neighbours.
+---@param neighbours hearsay.internal.graph.Neighbours
+---@return string
+local function hash_of(neighbours)
+  local sum = 0
+  for id, list in pairs(neighbours) do
+    local sorted_list = table.move(list, 1, #list, 1, {})
+    table.sort(sorted_list)
+    sum = sum + digest.value({ id, sorted_list })
+  end
+  return ("%08x"):format(sum & 0xffffffff)
+end
+
+--- Reports a graph that this node has built.
+---@param name string? the name of a built-in graph
+---@param neighbours hearsay.internal.graph.Neighbours
+function live_graph.report(name, neighbours)
+  count = count + 1
+  dispatch.report_serving("graph " .. count, "builds " .. (name or hash_of(neighbours)))
+end
+
+local function note_missing()
+  dispatch.report_serving("regions", "note its graph asks for regions, and it has none, since some "
+    .. "nodes had no --region when it started")
+end
+
+--- Returns the empty table that a graph function gets if the nodes have no regions. If the function
+--- looks into it, the status says so.
+---@return table<string, string>
+function live_graph.missing_regions()
+  return setmetatable({}, { __index = note_missing, __pairs = function(empty)
+    note_missing()
+    return next, empty
+  end })
+end
+
+return live_graph
