@@ -169,9 +169,9 @@ describe("an explicit --topology", function()
 
   it("may be a list, and the column shows the graph that was used", function()
     local out = sh:run("./sim compare challenges/broadcast_3b.lua --topology grid,tree4 "
-      .. SMALL).out
-    assert.matches("^script[^\n]*\n%S+ +tree4 [^\n]*\n%S+ +grid ", out)
-    assert.matches("^script[^\n]*\n%S+ +star ",
-      sh:run("./sim compare " .. SCRIPT .. " " .. SMALL).out)
+      .. "--seeds 1 --csv " .. SMALL).out
+    assert.matches("^script,topology,[^\n]*\n[^,]+,tree4,[^\n]*\n[^,]+,grid,", out)
+    assert.matches("^script[^\n]*\n[^,]+,star,",
+      sh:run("./sim compare --seeds 1 --csv " .. SCRIPT .. " " .. SMALL).out)
   end)
 end)

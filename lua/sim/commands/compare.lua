@@ -3,7 +3,6 @@
 -- @module sim.commands.compare
 
 local aggregate = require "sim.verdict.aggregate"
-local batch = require "sim.batch"
 local challenges = require "sim.options.challenges"
 local clone = require "sim.program.clone"
 local csv = require "sim.compare.csv"
@@ -15,26 +14,24 @@ local labels = require "sim.compare.labels"
 local limits = require "sim.compare.limits"
 local lists = require "sim.base.lists"
 local marks = require "sim.verdict.marks"
-local options = require "sim.options"
 local output = require "sim.compare.output"
 local page = require "sim.compare.page"
 local parts = require "sim.store.parts"
-local piped = require "sim.compare.piped"
 local plan = require "sim.compare.plan"
 local results = require "sim.run.results"
 local rows_of = require "sim.compare.rows"
+local runs = require "sim.compare.runs"
 local screen = require "sim.compare.comparison_screen"
 local shared_facts = require "sim.compare.shared_facts"
 local sources = require "sim.nemesis.sources"
 local standings = require "sim.compare.standings"
 local statistics = require "sim.compare.statistics"
-local sweep = require "sim.compare.sweep"
 local system = require "sim.base.system"
 local terminal = require "cli.terminal"
 
 --- The result of a comparison.
 ---@class sim.compare.Result
----@field rows sim.compare.Row[] the cheapest first
+---@field rows sim.compare.Row[] by condition, and then the cheapest first
 ---@field goal sim.compare.Goal
 ---@field valid sim.Validity decides the exit status
 ---@field groups sim.compare.Group[] the rows by condition
@@ -48,8 +45,6 @@ local terminal = require "cli.terminal"
 ---@field args string[]? the script's arguments that are the same in all rows
 ---@field sweeps_topology boolean? true if the user has given several values of --topology
 
-local WARNINGS = 12 -- that are printed
-
 local compare = {
   summary = "compare scripts, topologies and parameters, also under faults",
   usage = { "SCRIPT SCRIPT .. [OPTIONS]", "SCRIPT NAME=LOW..HIGH NAME=A,B,C .. [OPTIONS]",
@@ -58,8 +53,8 @@ local compare = {
   about = {
     "Prints one table, with a line for each choice: each script, each value of a parameter, and "
       .. "each --topology. Give a parameter a range or a list to try its values. You can repeat "
-      .. "--bin. The cheapest choice that stays within the limits of --challenge or --limits wins. "
-      .. "With several seeds, the table has the worst value of each figure.",
+      .. "--bin. The cheapest choice that stays within the limits of --challenge or --limits wins, "
+      .. "if it is clearly ahead. The table has the worst value of each figure among the seeds.",
     "A list or a range in --node-count, --rate, --latency, --loss or the percentage of --mix gives "
       .. "several conditions, and each has its own winner. A fault that you name, as with --faults "
       .. "or --nemesis, is a condition too. If you name none, each row is also checked under "
@@ -79,10 +74,11 @@ local compare = {
       .. "--loss 0,5,20% --latency 50 --seeds 10 --page loss.html" },
   },
   takes_run = true, takes_several = true, swept = { "mix", table.unpack(plan.SWEPT) },
-  first_value = plan.first_value, adds_faults = true,
+  first_value = plan.first_value, first_arguments = plan.first_arguments, adds_faults = true,
   options = {
-    { name = "seeds", takes = "N", parse = kinds.integer(1, 1000000), default = 1,
-      is_neutral = true, help = "Number of seeds for each run, from --seed up" },
+    { name = "seeds", takes = "N", parse = kinds.integer(1, 1000000), default = 3,
+      is_neutral = true, help = "Number of seeds for each run, from --seed up. Without this "
+        .. "option, the check under partitions runs only the first seed" },
     { name = "threads", takes = "N", parse = kinds.integer(1, 1024), shown = "one per processor",
       is_neutral = true, help = "Threads that run the tests" },
     { name = "steps", takes = "N", parse = kinds.integer(2, 1000), default = 12,
@@ -95,19 +91,20 @@ local compare = {
       help = "Limits such as messages=20,reached=99%. They can apply to "
         .. table.concat(figures.names, ", ") .. ", and your own metrics" },
     { name = "cost", takes = "FIGURE", values = figures.names, parse = kinds.any_text,
-      shown = "messages, or bytes with --payload", is_neutral = true,
-      help = "The figure or metric to minimise" },
+      shown = "per-value, or else messages", is_neutral = true,
+      help = "The figure or metric to minimise. With --payload, the default is bytes" },
     { name = "csv", is_neutral = true, help = "Print the table as CSV" },
-    { name = "wide", is_neutral = true,
-      help = "In a terminal: add all other figures, and the means of the seeds. With --csv: add "
-        .. "delivery times, the swept values and the groups of --mix" },
+    { name = "verbose", is_neutral = true,
+      help = "Add all other figures, the means of the seeds, and all notes. With --csv: add the "
+        .. "groups of --mix, and all statistics of your metrics" },
+    { name = "wide", is_neutral = true, help = "The same as --verbose" },
     { name = "json", is_neutral = true, help = "Print the results as JSON and nothing else" },
     { name = "page", takes = "FILE", shown = "none", is_neutral = true,
       help = "Also write an HTML page that charts the results: each measurement against the "
         .. "parameter that you vary, and messages against latency" },
     { name = "merge", is_neutral = true, help = "Combine the --json files of several machines" },
   },
-  status = "0 all rows are valid (or, if there are limits, at least one row meets them), "
+  status = "0 all rows are valid (or, with limits, each condition has a choice that meets them), "
     .. "1 otherwise, 2 interrupted or no verdict, 254 bad options, 255 could not run",
 }
 
@@ -116,8 +113,8 @@ compare.presets = challenges.presets_of
 
 -- The options that --merge uses; faults and --payload decide how rows are ranked. It has notes of
 -- its own about a program, and about --page.
-local FOR_MERGE = { "merge", "challenge", "limits", "cost", "csv", "wide", "json", "color",
-  "payload", "bin", "page", table.unpack(sources.options) }
+local FOR_MERGE = { "merge", "challenge", "limits", "cost", "csv", "verbose", "wide", "json",
+  "color", "payload", "bin", "page", table.unpack(sources.options) }
 
 local function has_range(opts)
   local texts = lists.append({}, opts.args)
@@ -130,18 +127,15 @@ end
 function compare.why_unused(opts, name)
   if opts.merge and not lists.contains(FOR_MERGE, name) then
     return "--merge only reads files"
-  elseif opts.json and (name == "csv" or name == "wide") then
+  elseif opts.json and (name == "csv" or name == "verbose" or name == "wide") then
     return "--json prints all figures as JSON"
   elseif name == "steps" and not has_range(opts) then
     return "no parameter has a range, such as window=0.1..3"
   end
 end
 
-local function say(note)
-  io.stderr:write("hearsay: ", format.clean(note), "\n")
-end
-
--- What a row should meet, see sim.compare.limits. --limits replaces those of a challenge.
+-- What a row should meet, see sim.compare.limits. --limits replaces those of a challenge. The
+-- default cost is chosen later, since it depends on the figures that the runs have.
 local function goal_of(opts)
   local of_task = opts.challenge and challenges.tasks[opts.challenge].limits or {}
   local bounds = lists.append({}, opts.bounds or {})
@@ -153,124 +147,36 @@ local function goal_of(opts)
         is_open = true })
     end
   end
+  local cost = opts.cost or opts.run.payload and "bytes"
   return { bounds = bounds, needs_faults = sources.is_given(opts.run),
     challenge = not opts.bounds and opts.challenge or nil,
-    cost = figures.named(opts.cost or opts.run.payload and "bytes" or "messages") }
-end
-
--- Whether the user has typed an option that injects faults, which a challenge may also do.
-local function names_faults(opts)
-  return lists.find(sources.options, function(name) return lists.contains(opts.typed, name) end)
-    ~= nil
+    names_faults = lists.find(sources.options, function(name)
+      return lists.contains(opts.typed, name) -- a challenge may also set these options
+    end) ~= nil,
+    cost = cost and figures.named(cost) or nil }
 end
 
 -- The runs under faults count if the user or the challenge has asked for faults. They are a
 -- condition only if the user has named the faults, since a script cannot pass half of a challenge.
 local function weigh_faults(goal, opts, rows)
   local name = opts.challenge
-  goal.names_faults = names_faults(opts)
   for _, row in ipairs(opts.merge and rows or {}) do
     goal.needs_faults = goal.needs_faults or parts.has_faults(row)
     goal.names_faults = goal.names_faults or row.header.faults ~= nil
     name = name or parts.challenge(row)
   end
   local task = challenges.tasks[name]
-  goal.shows_faults = task ~= nil
+  goal.has_challenge = task ~= nil
   if task and task.also then
     goal.needs_faults = true
   end
 end
 
--- A script's own measure wins over a figure whose `typed` name it has, such as "redundancy".
-local function prefer_measures(opts, goal, has_measure)
-  local function chosen(figure, name)
-    local is_own = name and name == figure.typed and has_measure(name)
-    return is_own and figures.of_measure(name, "mean") or figure
-  end
-  goal.cost = chosen(goal.cost, opts.cost)
-  for _, bound in ipairs(goal.bounds) do
-    bound.figure = chosen(bound.figure, bound.name)
-  end
-end
-
 local function merge(opts, goal)
-  local rows, had_limits = rows_of.merge(opts)
+  local rows, had_limits = output.merge(opts)
   local names = statistics.measure_names(statistics.of_rows(rows))
-  prefer_measures(opts, goal, function(name) return lists.contains(names, name) end)
+  limits.prefer_metrics(goal, opts.cost, function(name) return lists.contains(names, name) end)
   return { rows = rows, goal = goal, had_limits = had_limits }
-end
-
--- Prints the warnings about settings without effect, each once.
-local function warn(outcomes, notes, said)
-  for _, outcome in ipairs(outcomes) do
-    lists.append(notes, outcome.notes or {})
-  end
-  for _, note in ipairs(notes) do
-    if #said < WARNINGS and not lists.contains(said, note) then
-      table.insert(said, note)
-      say(note)
-    end
-  end
-end
-
--- After ^C there is no table. This names the first failure of each row so far.
-local function tell_failures(rows, outcomes, seeds)
-  local last
-  for i, outcome in ipairs(outcomes) do
-    local row = rows[(i - 1) // (2 * seeds) + 1]
-    if outcome.failure and row ~= last then
-      say(("INVALID %s: %s"):format(row.script, statistics.why_invalid(statistics.of(outcome, {}))))
-      last = row
-    end
-  end
-end
-
--- Runs all tests.
----@return sim.compare.Result
-local function run(opts, goal)
-  local rows, runs, swept, args = plan.make(opts)
-  local source = opts.run.engine.is_script and system.read(opts.run.program.words[1]) or ""
-  for _, note in ipairs(sweep.notes(opts.args, opts.parameter_count or 0, source)) do
-    say(note)
-  end
-  local outcomes = batch.run(runs, { task = "sim.compare.task", seeds = opts.seeds,
-    threads = opts.threads, data = { challenge = opts.challenge,
-      has_own_limits = opts.bounds ~= nil, must_converge = opts.run.converge },
-    explain = function(place, why) -- each row has a run without faults, and one with them
-      local name = labels.of_rows(rows)[rows[(place + 1) // 2]]
-      return rows[2] and ("%s\nThis happened in the row %s"):format(why, name) or why
-    end,
-    on_interrupt = function(so_far) tell_failures(rows, so_far, opts.seeds) end })
-  warn(outcomes, lists.map(runs, options.unread_arguments), lists.append({}, opts.notes))
-  prefer_measures(opts, goal, function(name)
-    return lists.find(outcomes, function(outcome) return (outcome.measures or {})[name] end)
-  end)
-  local named = limits.named_figures(goal)
-  for i, outcome in ipairs(outcomes) do
-    outcome.measures = outcome.measures or {}
-    for _, figure in ipairs(named) do -- our checkers have many numbers, which count if named
-      if figure.measure and outcome.checked then
-        outcome.measures[figure.measure] = outcome.measures[figure.measure]
-          or outcome.checked[figure.measure]
-      end
-    end
-    rows_of.add_run(rows[(i - 1) // (2 * opts.seeds) + 1],
-      (i - 1) // opts.seeds % 2 == 0 and "plain" or "faulty", outcome, goal.cost)
-  end
-  -- A run that fails early has no latency of its workload, only the time of its replies.
-  local timed = lists.find(outcomes, function(one) return challenges.has_latency(one.figures) end)
-  local faulty_runs, firsts = {}, {}
-  for i, row in ipairs(rows) do
-    local plain, faulty = runs[2 * i - 1], runs[2 * i]
-    local first = firsts[rows_of.choice_id(row)] or outcomes[2 * (i - 1) * opts.seeds + 1]
-    parts.label(row, opts, plain, opts.seeds, { "topology", "--", table.unpack(swept) })
-    row.header = { workload = first.workload, unit = (timed or outcomes[1]).figures.unit,
-      facts = shared_facts.of_run(row, plain, first),
-      faults = names_faults(opts) and table.concat(sources.describe(faulty), " and ") or nil }
-    faulty_runs[row], firsts[rows_of.choice_id(row)] = faulty, first
-  end
-  return { rows = rows, goal = goal, runs = faulty_runs, seeds = opts.seeds, args = args,
-    sweeps_topology = opts.several.topology[2] ~= nil }
 end
 
 -- Says if --cost or --limits names a measure that no run has. An event that never happened has a
@@ -285,15 +191,15 @@ local function why_unknown(rows, goal)
       if figure.key ~= "count" and figure.key ~= "sum" then
         return format.clean(why)
       end
-      say("warning: " .. why)
+      runs.say("warning: " .. why)
     elseif not figure.measure and lists.contains(names, figure.name) then
-      say(("%s is a built-in figure; write %s:mean for your metric"):format(figure.name,
+      runs.say(("%s is a built-in figure; write %s:mean for your metric"):format(figure.name,
         figure.name))
     end
   end
 end
 
--- Ranks the rows, both all together and under each condition.
+-- Ranks the rows under each condition.
 ---@param result sim.compare.Result
 local function judge(result)
   local goal = result.goal
@@ -301,10 +207,11 @@ local function judge(result)
   result.choices = labels.of_choices(result.rows)
   result.title = shared_facts.title(result)
   result.groups = standings.rank(result.rows, goal, result.header.faults or "faults")
-  result.rows = limits.sorted_rows(result.rows, goal)
+  result.rows = lists.distinct(lists.map(standings.lines(result.groups), function(line)
+    return line.row
+  end))
   if goal.picks_winner then
-    limits.mark(result.rows, goal)
-    result.valid = limits.validity(result.rows, goal)
+    result.valid = standings.validity(result.groups)
   else
     result.valid = aggregate.all(lists.map(result.rows, rows_of.validity))
   end
@@ -315,22 +222,23 @@ function compare.main(opts)
     return nil, "--page cannot be combined with --merge", failure.BAD_OPTIONS
   end
   local goal, style = goal_of(opts), terminal.style(opts)
-  local result = opts.merge and merge(opts, goal) or run(opts, goal)
+  local result = opts.merge and merge(opts, goal) or runs.compare(opts, goal)
+  goal.cost = goal.cost or limits.message_figure(result.rows, goal)
   weigh_faults(goal, opts, result.rows)
   local unknown = why_unknown(result.rows, goal)
   goal.picks_winner = (opts.challenge or opts.bounds) ~= nil and not unknown
   judge(result)
-  local is_wide = opts.wide -- a pipe always gets what this option adds in a terminal
+  local is_verbose = opts.verbose or opts.wide
   if opts.json then
-    io.stdout:write(results.encode(lists.map(result.rows, output.encode)), "\n")
+    io.stdout:write(results.encode(lists.map(result.rows, function(row)
+      return output.encode(row, goal)
+    end)), "\n")
   elseif opts.csv then
-    io.stdout:write(csv.text(result.rows, { is_wide = is_wide }))
-  elseif style.is_terminal then
-    io.stdout:write(screen.text(result, style, is_wide))
+    io.stdout:write(csv.text(result, is_verbose))
   else
-    io.stdout:write(piped.text(result, style))
+    io.stdout:write(screen.text(result, style, is_verbose))
   end
-  if opts.json or opts.csv or not style.is_terminal then
+  if opts.json or opts.csv then
     clone.print_note()
   end
   if opts.page then

@@ -282,7 +282,7 @@ local function run(opts)
     add_challenge(totals, opts, range, plan, shown)
   end
   totals.seed = opts.run.seed
-  parts.label(totals, opts, opts.run, totals.seeds)
+  parts.label(totals, "explore", opts, opts.run, totals.seeds)
   last_run.remember_search(totals, first_command, opts.run)
   return totals, workload
 end

@@ -8,7 +8,6 @@ local format = require "sim.base.format"
 local limits = require "sim.compare.limits"
 local lists = require "sim.base.lists"
 local rows_of = require "sim.compare.rows"
-local shown = require "sim.show.spread"
 local standings = require "sim.compare.standings"
 local statistics = require "sim.compare.statistics"
 
@@ -41,32 +40,20 @@ local comparison_table = {}
 local MIN_IMPORTANT = 3 -- this many columns are important, whatever their figures are
 local FRAGILE, FRAGILE_BRIEF = "fails in partitions", "can fail"
 local ONLY_IN_PARTITIONS = "* only in the extra runs with partitions"
-local IS_LATENCY = { median = true, max = true }
+
+-- The remark on a line that leads its condition, and the short form of that remark.
+local LEADS = { cheapest = { "cheapest", "cheapest" }, tied = { "tied for cheapest", "tied" },
+  close = { "too close", "too close" } }
 
 -- How a line misses the limit on a built-in figure, in the words of `test`.
-local MISSES = { messages = "too many messages", median = "too slow", max = "too slow",
-  all = "too slow", ["all-median"] = "too slow", ["reach-ms"] = "too slow",
-  reached = "misses nodes" }
-
----@param figure sim.compare.Figure
----@param value number
----@return string
-local function text_of(figure, value)
-  if figure.unit == "ms" then
-    return format.milliseconds(value) .. " ms"
-  elseif figure.unit == "share" then
-    return format.percent(value)
-  elseif figure.unit == "bytes" then
-    return shown.bytes(value)
-  end
-  local is_ratio = figure.name == "messages" or figure.name == "copies"
-  return (is_ratio and format.ratio or format.number)(value)
-end
+local MISSES = { messages = "too many messages", ["per-value"] = "too many messages",
+  median = "too slow", max = "too slow", all = "too slow", ["all-median"] = "too slow",
+  ["reach-ms"] = "too slow", reached = "misses nodes" }
 
 ---@param bound sim.compare.Bound
 ---@return string
 local function limit_text(bound)
-  local text = bound.figure.unit and text_of(bound.figure, bound.number)
+  local text = bound.figure.unit and figures.value_text(bound.figure, bound.number)
     or format.number(bound.number)
   return (bound.is_floor and (bound.is_open and "> " or ">= ") or "") .. text:gsub("%.0%%$", "%%")
 end
@@ -81,15 +68,18 @@ end
 local function usual_figures(compared, lines)
   local known = figures.by_name
   local misses_nodes = lists.find(lines, function(line)
-    return line.side.valid ~= "INVALID" and (limits.worst(line, known.reached) or 1) < 1
+    return line.side.valid ~= "INVALID" and (limits.worst(line.side, known.reached) or 1) < 1
   end)
-  local list = { known.messages, misses_nodes and known.reached }
+  local list = { limits.message_figure(compared.rows, compared.goal),
+    misses_nodes and known.reached }
   local latencies = { known.median, known.max, known["all-median"] }
   local metrics = statistics.main_figures(statistics.of_rows(compared.rows))
   if challenges.has_latency(compared.header) then
     return lists.append(lists.append(list, latencies), metrics)
   end
-  local fails = lists.find(lines, function(line) return (limits.worst(line, known.ok) or 1) < 1 end)
+  local fails = lists.find(lines, function(line)
+    return (limits.worst(line.side, known.ok) or 1) < 1
+  end)
   lists.append(list, metrics)
   lists.append(list, { fails and known.ok })
   return lists.append(list, latencies)
@@ -120,7 +110,7 @@ local function columns_of(compared, lines)
     column_for(bound.figure, true, bound.is_floor and "min" or "max").limit = limit_text(bound)
   end
   for _, figure in ipairs(usual_figures(compared, lines)) do
-    if lists.find(lines, function(line) return limits.worst(line, figure) end) then
+    if lists.find(lines, function(line) return limits.worst(line.side, figure) end) then
       column_for(figure, false)
     end
   end
@@ -135,16 +125,11 @@ end
 
 ---@param line sim.compare.Line
 ---@param column sim.compare.TableColumn
----@param header sim.compare.Header
 ---@return string
-local function cell_of(line, column, header)
-  if IS_LATENCY[column.figure.name] and line.side.lacks_latency and challenges.has_latency(header)
-  then
-    return "-" -- the figure is a reply time, which is not what the heading names
-  end
-  local value = limits.worst(line, column.figure, column.extreme)
+local function cell_of(line, column)
+  local value = limits.worst(line.side, column.figure, column.extreme)
   if value then
-    return text_of(column.figure, value)
+    return figures.value_text(column.figure, value)
   end
   return rows_of.is_never(line.side, column.figure.name) and "never" or "-"
 end
@@ -157,7 +142,7 @@ local function shortfall(line, bound)
   local figure, name = bound.figure, format.clean(bound.name)
   if rows_of.is_never(line.side, figure.name) then
     return MISSES.reached
-  elseif not limits.worst(line, figure) then
+  elseif not limits.worst(line.side, figure) then
     return name .. " not measured"
   elseif bound.is_floor then
     return figure.is_gain and MISSES.reached or name .. " too low"
@@ -189,12 +174,12 @@ local function remark_of(line)
     return remark, (line.fails_too and "INVALID" or word) .. "*", ONLY_IN_PARTITIONS
   elseif missed then
     return table.concat(shortfalls, ", "), missed.is_floor and "too low" or "over limit"
-  elseif line.standing == "cheapest" or line.standing == "tied" then
-    local remark = line.standing == "tied" and "tied for cheapest" or "cheapest"
+  elseif LEADS[line.standing] then
+    local remark, brief = table.unpack(LEADS[line.standing])
     if line.is_fragile then
-      return remark .. ", " .. FRAGILE, line.standing .. ", " .. FRAGILE_BRIEF
+      return remark .. ", " .. FRAGILE, brief .. ", " .. FRAGILE_BRIEF
     end
-    return remark, line.standing
+    return remark, brief
   elseif failed or line.is_fragile then
     return FRAGILE, FRAGILE_BRIEF
   end
@@ -214,9 +199,7 @@ function comparison_table.of(compared)
       return { line = line, remark = remark, brief = #brief < #remark and brief or remark,
         footnote = footnote, name = has_choices and choices.names[line.row] or line.condition,
         labels = has_choices and choices.cells[line.row] or { line.condition },
-        cells = lists.map(columns, function(column)
-          return cell_of(line, column, compared.header)
-        end) }
+        cells = lists.map(columns, function(column) return cell_of(line, column) end) }
     end) }
   end
   local has_limits = lists.find(columns, function(column) return column.limit end)

@@ -15,9 +15,8 @@ local MARKS = { [true] = "VALID", [false] = "INVALID", unknown = "UNKNOWN" }
 
 ---@param lines sim.compare.Line[]
 ---@param compared sim.compare.Result
----@param last string the word before the last name
 ---@return string
-local function names_of(lines, compared, last)
+local function names_of(lines, compared)
   local names = lists.distinct(lists.map(lines, function(line)
     return compared.choices.names[line.row]
   end))
@@ -25,7 +24,7 @@ local function names_of(lines, compared, last)
     local others = format.count(#names - NAMED, "other")
     names = lists.append(table.move(names, 1, NAMED, 1, {}), { others })
   end
-  return format.join(names, last)
+  return format.join(names, " and ")
 end
 
 -- Says which choice wins under a condition, or why none does. Returns a clause, and for a winner
@@ -37,13 +36,14 @@ end
 local function outcome_of(group, compared)
   local goal = compared.goal
   local within = goal.picks_winner and goal.bounds[1] and " within the limits" or ""
-  local names = group.cheapest[1] and names_of(group.cheapest, compared, " and ")
-  if group.cheapest[2] then
+  local leader = group.leaders[1]
+  local names = leader and names_of(group.leaders, compared)
+  if leader and leader.standing == "tied" then
     return ("%s tie for the cheapest%s"):format(names, within)
-  elseif names then
-    local doubt = group.close[1]
-      and ", but not clearly cheaper than " .. names_of(group.close, compared, " or ") or ""
-    return names .. " is the cheapest" .. within .. doubt, "it is " .. names .. doubt
+  elseif leader and leader.standing == "close" then
+    return ("%s are the cheapest%s, but too close to tell apart"):format(names, within)
+  elseif leader then
+    return names .. " is the cheapest" .. within, "it is " .. names
   elseif lists.find(group.lines, function(line) return line.standing == "within" end) then
     return ("there is no winner, since %s was not measured"):format(format.clean(goal.cost.about))
   elseif not lists.find(group.lines, function(line) return line.side.valid ~= "INVALID" end) then
@@ -86,7 +86,7 @@ end
 local function about_winners(groups, compared)
   local outcomes, by_clause, lost, won, open = {}, {}, {}, {}, {}
   for _, group in ipairs(groups) do
-    table.insert(not best_of(group) and lost or #group.cheapest == 1 and won or open, group)
+    table.insert(not best_of(group) and lost or #group.leaders == 1 and won or open, group)
   end
   for _, group in ipairs(lists.append(lists.append(lost, won), open)) do
     local clause, short = outcome_of(group, compared)
@@ -104,7 +104,7 @@ local function about_winners(groups, compared)
     if not are_merged or same[1] == outcome.group then
       local text = sentence(lead, follows_winner and outcome.short or outcome.clause)
       -- A name such as window=2 keeps its case.
-      table.insert(sentences, outcome.group.cheapest[1] and text or capitalized(text))
+      table.insert(sentences, outcome.group.leaders[1] and text or capitalized(text))
       follows_winner = outcome.short ~= nil
     end
   end
@@ -121,10 +121,12 @@ end
 ---@return string
 local function about_one_choice(lines, goal)
   local good = lists.filter(lines, function(line) return line.standing == "within" end)
-  local what = goal.picks_winner and goal.bounds[1] and "valid and within the limits" or "valid"
+  local what = goal.bounds[1] and "valid and within the limits" or "valid"
   if not good[1] then
     local missed = lists.filter(lines, function(line) return line.missed[1] end)
-    if #missed == #lines then
+    if not lists.find(lines, function(line) return line.side.valid ~= "unknown" end) then
+      return "No row could be judged."
+    elseif #missed == #lines then
       return "No row stays within the limits."
     end
     return ("Every row%s has a failure or a warning.")
@@ -137,37 +139,39 @@ local function about_one_choice(lines, goal)
   return ("It is %s under %d of %d conditions."):format(what, #good, #lines)
 end
 
---- Returns a mark, and sentences that name the winner of each condition. The mark agrees with the
---- exit status. It is "!" in place of ✔ if no choice is good enough under some condition, or if the
---- best choice fails under the default partitions.
+-- Returns the mark and the sentences of a comparison with limits. The mark is "!" in place of ✔ if
+-- the best choice fails under the default partitions.
 ---@param compared sim.compare.Result
 ---@return sim.Mark
 ---@return string[]
-function conclusion.winners(compared)
+local function with_limits(compared)
   local groups, lines = compared.groups, standings.lines(compared.groups)
   local contested = lists.filter(groups, function(group) return group.lines[2] end)
   local sentences = contested[1] and about_winners(contested, compared)
     or { about_one_choice(lines, compared.goal) }
-  local best = lists.map(groups, best_of)
+  local best = {}
+  for _, group in ipairs(groups) do
+    lists.append(best, group.leaders[1] and group.leaders or { best_of(group) })
+  end
   local fragile = lists.filter(best, function(line) return line.is_fragile end)
   if fragile[1] then
-    local subject = (not groups[2] or not contested[1]) and "It"
-      or names_of(fragile, compared, " and ")
+    local subject = (not best[2] and not groups[2] or not contested[1]) and "It"
+      or names_of(fragile, compared)
     table.insert(sentences, ("%s can fail in partitions, which count only if you name them.")
       :format(subject))
   end
-  if compared.valid == true and (fragile[1] or #best < #groups) then
+  if compared.valid == true and fragile[1] then
     return "DOUBT", sentences
   end
   return MARKS[compared.valid], sentences
 end
 
---- Returns the mark and the headline of a comparison without limits, in which every run must be
---- valid.
+-- Returns the mark and the headline of a comparison without limits, in which every run must be
+-- valid.
 ---@param compared sim.compare.Result
 ---@return sim.Mark
----@return string[] # a single sentence
-function conclusion.validity(compared)
+---@return string
+local function without_limits(compared)
   local lines = standings.lines(compared.groups)
   local function share(test)
     local some = lists.filter(lines, function(line)
@@ -180,13 +184,35 @@ function conclusion.validity(compared)
   local unknown = share(function(side) return side.valid == "unknown" end)
   local warned = share(function(side, row) return side.defect or row.unused_topology end)
   if failed then
-    return "INVALID", { failed .. " failed" }
+    return "INVALID", failed .. " failed"
   elseif unknown then
-    return "UNKNOWN", { unknown .. " could not be judged" }
+    return "UNKNOWN", unknown .. " could not be judged"
   elseif warned then
-    return "DOUBT", { ("No row failed, but %s got a warning"):format(warned) }
+    return "DOUBT", ("No row failed, but %s got a warning"):format(warned)
   end
-  return "VALID", { "Every row is valid, with and without faults" }
+  return "VALID", "Every row is valid, with and without faults"
+end
+
+--- Returns a mark that agrees with the exit status, and the sentences that explain it. With limits,
+--- they name the winner of each condition. Without limits, one sentence says whether all rows are
+--- valid.
+---@param compared sim.compare.Result
+---@return sim.Mark
+---@return string[]
+function conclusion.of(compared)
+  if compared.goal.picks_winner then
+    return with_limits(compared)
+  end
+  local mark, headline = without_limits(compared)
+  return mark, { headline }
+end
+
+--- Returns sentences that name the winners, for the conditions that have any.
+---@param compared sim.compare.Result
+---@return string[]
+function conclusion.winners(compared)
+  local led = lists.filter(compared.groups, function(group) return group.leaders[1] end)
+  return led[1] and about_winners(led, compared) or {}
 end
 
 return conclusion

@@ -1,142 +1,188 @@
---- Writes the rows of compare as CSV (RFC 4180, with line feeds). Add new columns only at the end,
---- since users' scripts find columns by position.
+--- Writes a comparison as CSV (RFC 4180, with line feeds). It has a row for each line of the table
+--- on the screen, so for each choice under each condition. A figure's heading is its name in
+--- --limits. The columns of the check under partitions have the prefix `fault_`.
 
 local escape = require "sim.base.escape"
 local figures = require "sim.compare.figures"
 local format = require "sim.base.format"
+local limits = require "sim.compare.limits"
 local lists = require "sim.base.lists"
 local measures = require "sim.run.measures"
 local mix = require "sim.options.mix"
-local output = require "sim.compare.output"
-local piped = require "sim.compare.piped"
+local rows_of = require "sim.compare.rows"
 local sorted = require "hearsay.sorted"
+local standings = require "sim.compare.standings"
 local statistics = require "sim.compare.statistics"
+
+---@class (exact) sim.compare.CsvColumn
+---@field heading string
+---@field value_of fun(line: sim.compare.Line): number|string|nil
+
+---@class (exact) sim.compare.CsvRuns one of the two sets of runs that a line may have
+---@field prefix string the prefix of their headings
+---@field side_of fun(line: sim.compare.Line): sim.compare.Side
 
 local csv = {}
 
--- The figures about how values spread between nodes, in the order of their columns. The columns of
--- the second list follow all columns of the first list.
-local TRUE_FIGURES = {
-  { "graph", "half-median", "p99-median", "all-median", "all", "reached", "hops", "copies", "bytes",
-    "busiest-messages", "median-messages", "busiest", "median-bytes" },
-  { "per-value", "reach-ms", "shown" },
-}
+---@type sim.compare.CsvRuns
+local OWN = { prefix = "", side_of = function(line) return line.side end }
+---@type sim.compare.CsvRuns
+local CHECK = { prefix = "fault_", side_of = function(line) return line.row.faulty end }
+
+-- These columns come first, and the others follow in the order in which they are made.
+local LEADING = { "script", "topology", "messages", "median", "max", "verdict", "fault_messages",
+  "fault_max", "fault_verdict", "standing", "missed", "choice", "condition", "faults", "cost" }
 
 ---@param heading string
----@param value_of fun(row: table): any a number, a string or nil
----@return sim.compare.Column
+---@param value_of fun(line: sim.compare.Line): number|string|nil
+---@return sim.compare.CsvColumn
 local function column(heading, value_of)
-  return { heading = format.clean(heading), text = function(row)
-    local value = value_of(row) or ""
-    return type(value) == "number" and ("%.10g"):format(value) or format.clean(value)
-  end }
+  return { heading = format.clean(heading), value_of = value_of }
 end
 
----@param list sim.compare.Column[]
----@param names string[] the names of figures, or "graph"
-local function add_true_figures(list, names)
-  for _, one in ipairs(output.SIDES) do
-    for _, name in ipairs(names) do
-      local figure = figures.by_name[name]
-      list[#list + 1] = column(one.prefix .. "spread." .. (figure and figure.output_key or name),
-        function(row)
-          if figure then
-            return row[one.side].worst[name]
-          end
-          return row[one.side].graph
-        end)
+-- Returns the columns that say what ran, and how it fares.
+---@param compared sim.compare.Result
+---@return sim.compare.CsvColumn[]
+local function naming_columns(compared)
+  local rows, swept = compared.rows, {}
+  local has_graphs = lists.find(rows, function(row) return row.topology ~= rows[1].topology end)
+  local list = {
+    column("script", function(line) return line.row.script end),
+    column("topology", function(line) return rows_of.used_graph(line.row) end),
+    column("choice", function(line)
+      return line.row.choice .. (has_graphs and " --topology " .. line.row.topology or "")
+    end),
+    column("condition", function(line) return line.condition end),
+    column("faults", function(line)
+      return line.side == line.row.faulty and (compared.header.faults or "faults") or nil
+    end),
+    column("cost", function() return compared.goal.cost.name end),
+    column("standing", function(line) return line.standing end),
+    column("missed", function(line) return table.concat(line.side.missed or {}, ",") end),
+  }
+  if lists.find(rows, function(row) return row.policy and row.policy.asked end) then
+    table.insert(list, column("policy used", function(line)
+      return line.row.policy and line.row.policy.name
+    end))
+  end
+  for _, row in ipairs(rows) do
+    for name in pairs(row.setting or {}) do
+      swept[name] = true
     end
   end
+  return lists.append(list, lists.map(sorted.keys(swept), function(name)
+    return column("setting." .. name, function(line) return (line.row.setting or {})[name] end)
+  end))
 end
 
--- Appends to `list` the columns for the mean of each figure or custom metric that some row has.
--- With several seeds, each also gets columns for its confidence interval, its worst value and its
--- number of seeds. `sample_of` selects the statistics to read from a row.
----@param list sim.compare.Column[]
----@param rows sim.compare.Row[]
----@param how {prefix: string, ours: sim.compare.Figure[], keys: string[], has_seeds: boolean}
----@param sample_of fun(row: table): sim.compare.Sample?
-local function add_estimates(list, rows, how, sample_of)
-  local all = lists.append({}, how.ours)
-  for _, name in ipairs(statistics.measure_names(statistics.of_rows(rows))) do
-    lists.append(all, lists.map(how.keys, function(key) return figures.of_measure(name, key) end))
+-- Returns the columns for the mean of each figure that some line has. With several seeds, a figure
+-- also gets columns for its confidence interval, its worst value and its number of seeds.
+---@param lines sim.compare.Line[]
+---@param prefix string
+---@param list sim.compare.Figure[]
+---@param sample_of fun(line: sim.compare.Line): sim.compare.Sample?
+---@return sim.compare.CsvColumn[]
+local function mean_columns(lines, prefix, list, sample_of)
+  local has_seeds = lists.find(lines, function(line)
+    return (sample_of(line) or { seeds = 1 }).seeds > 1
+  end)
+  local columns = {}
+  for _, figure in ipairs(list) do
+    local function estimate_of(line)
+      return statistics.get(sample_of(line), figure)
+    end
+    local fields = has_seeds and { "mean", "ci95", figure.is_gain and "min" or "max", "seeds" }
+      or { "mean" }
+    for _, field in ipairs(lists.find(lines, estimate_of) and fields or {}) do
+      table.insert(columns, column(prefix .. figure.name .. (has_seeds and "." .. field or ""),
+        function(line) return (estimate_of(line) or {})[field] end))
+    end
   end
+  return columns
+end
+
+-- Returns the columns of one set of runs: their verdict, their worst figures and their means.
+---@param compared sim.compare.Result
+---@param runs sim.compare.CsvRuns
+---@param is_verbose boolean?
+---@return sim.compare.CsvColumn[]
+local function figure_columns(compared, runs, is_verbose)
+  local goal, lines, metrics = compared.goal, standings.lines(compared.groups), {}
+  for _, name in ipairs(statistics.measure_names(statistics.of_rows(compared.rows))) do
+    for _, key in ipairs(is_verbose and measures.KEYS or { "mean", "count", "p99" }) do
+      table.insert(metrics, figures.of_measure(name, key))
+    end
+  end
+  local all = figures.distinct(lists.append(lists.append(lists.append({}, figures.kept), metrics),
+    limits.named_figures(goal)))
+  local function stats_of(line)
+    return runs.side_of(line).stats
+  end
+  local list = {
+    column(runs.prefix .. "verdict", function(line) return rows_of.verdict(runs.side_of(line)) end),
+    column(runs.prefix .. "seeds", function(line) return (stats_of(line) or {}).seeds end),
+    column(runs.prefix .. "spread.graph", function(line) return runs.side_of(line).graph end),
+  }
   for _, figure in ipairs(all) do
-    local function estimate_of(row)
-      return statistics.get(sample_of(row), figure)
-    end
-    local fields = { "mean" }
-    if how.has_seeds then
-      fields = { "mean", "ci95", figure.is_gain and "min" or "max", "seeds" }
-    end
-    for _, field in ipairs(lists.filter(rows, estimate_of)[1] and fields or {}) do
-      list[#list + 1] = column(how.prefix .. figure.name .. (how.has_seeds and "." .. field or ""),
-        function(row) return (estimate_of(row) or {})[field] end)
-    end
+    table.insert(list, column(runs.prefix .. figure.name, function(line)
+      return limits.deciding_value(runs.side_of(line), figure, goal)
+    end))
   end
+  if (stats_of(lines[1]) or { seeds = 1 }).seeds > 1 then
+    lists.append(list, mean_columns(lines, runs.prefix, all, stats_of))
+  end
+  for number = 0, is_verbose and mix.MAX_GROUPS or -1 do
+    lists.append(list, mean_columns(lines, ("%sgroup%d."):format(runs.prefix, number),
+      lists.append(lists.append({}, figures.of_group), metrics), function(line)
+        return lists.find((stats_of(line) or {}).groups or {}, function(group)
+          return group.number == number
+        end)
+      end))
+  end
+  return list
 end
 
----@param list sim.compare.Column[]
----@param rows sim.compare.Row[]
----@param how {is_wide: boolean?}
-local function add_statistics(list, rows, how)
-  local is_wide = how.is_wide
-  local sides = statistics.of_rows(rows)
-  local has_seeds = lists.filter(sides, function(side) return side.seeds > 1 end)[1] ~= nil
-  local keys = is_wide and measures.KEYS or { "mean", "count", "p99" }
-  for _, one in ipairs(output.SIDES) do
-    local prefix = one.prefix
-    add_estimates(list, rows, { prefix = prefix, keys = keys, has_seeds = has_seeds,
-      ours = lists.filter(figures.all, function(figure)
-        return has_seeds and (is_wide or not figure.is_true)
-      end) }, function(row) return row[one.side].stats end)
-    for number = 0, is_wide and mix.MAX_GROUPS or -1 do
-      add_estimates(list, rows, { prefix = ("%sgroup%d."):format(prefix, number), keys = keys,
-        has_seeds = has_seeds, ours = figures.of_group }, function(row)
-        return lists.filter((row[one.side].stats or {}).groups or {}, function(group)
-          return group.number == number
-        end)[1]
-      end)
+-- Puts the leading columns first, and makes the headings unique. They can collide only through the
+-- names of the user's metrics, such as "x" and "fault_x".
+---@param list sim.compare.CsvColumn[]
+---@return sim.compare.CsvColumn[]
+local function arranged(list)
+  local by_heading = {}
+  for _, one in ipairs(list) do
+    while by_heading[one.heading] do
+      one.heading = one.heading .. "_"
     end
+    by_heading[one.heading] = one
   end
+  local leading = lists.map(LEADING, function(heading) return by_heading[heading] end)
+  return lists.distinct(lists.append(leading, list))
+end
+
+---@param values (number|string)[]
+---@return string
+local function record(values)
+  return table.concat(lists.map(values, function(value)
+    return escape.csv(type(value) == "number" and ("%.10g"):format(value) or format.clean(value))
+  end), ",") .. "\n"
 end
 
 --- Returns the CSV text.
----@param rows sim.compare.Row[]
----@param how {is_wide: boolean?} `is_wide` adds columns for how values spread, the swept values,
----   the groups of --mix, and all statistics of the custom metrics
+---@param compared sim.compare.Result
+---@param is_verbose boolean? true to add the groups of --mix, and all statistics of the metrics
 ---@return string
-function csv.text(rows, how)
-  local list = lists.append({ piped.text_column("script", "script"),
-    piped.text_column("topology", "topology") }, piped.figure_columns(rows))
-  if how.is_wide then
-    for _, names in ipairs(TRUE_FIGURES) do
-      add_true_figures(list, names)
-    end
-    local is_set = {}
-    for _, row in ipairs(rows) do
-      for name in pairs(row.setting or {}) do
-        is_set[name] = true
-      end
-    end
-    for _, name in ipairs(sorted.keys(is_set)) do
-      list[#list + 1] = column("setting." .. name, function(row)
-        return row.setting and row.setting[name]
-      end)
-    end
+function csv.text(compared, is_verbose)
+  local list = lists.append(naming_columns(compared), figure_columns(compared, OWN, is_verbose))
+  if not compared.goal.names_faults then -- named faults are a condition, with rows of their own
+    lists.append(list, figure_columns(compared, CHECK, is_verbose))
   end
-  add_statistics(list, rows, how)
-  if rows[1].limits and rows[1].plain.stats and rows[1].plain.stats.seeds > 1 then
-    list[#list + 1] = column("overlaps", function(row) return row.overlaps and #row.overlaps end)
+  list = arranged(list)
+  local records = { record(lists.map(list, function(one) return one.heading end)) }
+  for _, line in ipairs(standings.lines(compared.groups)) do
+    table.insert(records, record(lists.map(list, function(one)
+      return one.value_of(line) or ""
+    end)))
   end
-  list[#list + 1] = piped.policy_column(rows)
-  local lines = {}
-  for r = 0, #rows do
-    lines[r + 1] = table.concat(lists.map(list, function(one)
-      return escape.csv(r == 0 and (one.csv or one.heading) or one.text(rows[r]))
-    end), ",") .. "\n"
-  end
-  return table.concat(lines)
+  return table.concat(records)
 end
 
 return csv

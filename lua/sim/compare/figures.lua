@@ -4,14 +4,15 @@
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local measures = require "sim.run.measures"
+local spread = require "sim.show.spread"
 
 local figures = {}
 
 ---@class sim.compare.Figure
----@field name string the figure's identifier, which --limits and --cost also accept
----@field typed string? the name that users see and type, if it differs from `name`
+---@field name string the figure's name in --limits, --cost, CSV and JSON
+---@field typed string? another name that --limits and --cost accept
 ---@field about string? a description for readers, such as "messages per operation"
----@field heading string? the heading of its column in a table
+---@field heading string? the heading of its column in the tables of --verbose
 ---@field title string? its name on the screen of `test`, if that is not `about`. "%s" stands for
 ---   the workload's kind of latency
 ---@field unit "ms"|"bytes"|"share"|nil
@@ -22,7 +23,7 @@ local figures = {}
 ---   and cannot be used in --limits
 ---@field from string[]? the path of keys to the value in a run's results, such as { "hops", "1" }.
 ---   For a delivery figure, the path starts at the field `spread`
----@field output_key string? the key of the figure's worst value in JSON and CSV
+---@field output_key string? the key under which a file for --merge stores the worst value
 ---@field measure string? the name of a custom metric, if this figure is a statistic of one
 ---@field key string? the name of that statistic, such as p99
 
@@ -58,7 +59,7 @@ figures.kept = {
   { name = "busiest", from = { "node-bytes", "busiest" }, output_key = "busiest_bytes",
     is_true = true, about = "bytes at the busiest node", heading = "busiest node", unit = "bytes" },
   { name = "ok", from = { "ok" }, output_key = "ok_fraction", about = "successful operations",
-    unit = "share", is_gain = true, is_detail = true },
+    heading = "ops ok", unit = "share", is_gain = true, is_detail = true },
   { name = "shown", from = { "shown-fraction" }, output_key = "shown", is_true = true,
     is_gain = true, is_detail = true },
   { name = "half-median", from = { "half-ms", "0.5" }, output_key = "half_median", is_true = true,
@@ -70,7 +71,7 @@ figures.kept = {
   { name = "median-messages", from = { "node-messages", "median" }, is_true = true,
     output_key = "median_messages", is_detail = true },
   { name = "median-bytes", from = { "node-bytes", "median" }, output_key = "median_bytes",
-    is_true = true, is_detail = true },
+    heading = "median node", unit = "bytes", is_true = true, is_detail = true },
 }
 
 --- The figures that have a mean, and can be a limit or the cost.
@@ -119,8 +120,19 @@ function figures.read(list, source)
   return values
 end
 
---- The names of the built-in figures, as users type them.
-figures.names = lists.map(figures.all, function(figure) return figure.typed or figure.name end)
+--- The names of the built-in figures that can be a limit or the cost.
+figures.names = lists.map(figures.all, function(figure) return figure.name end)
+
+--- Returns a list with only the first figure of each name.
+---@param list sim.compare.Figure[]
+---@return sim.compare.Figure[]
+function figures.distinct(list)
+  local first = {}
+  return lists.distinct(lists.map(list, function(figure)
+    first[figure.name] = first[figure.name] or figure
+    return first[figure.name]
+  end))
+end
 
 --- Returns the figure for one statistic of a user's metric.
 ---@param measure string
@@ -143,6 +155,22 @@ function figures.named(name)
   return lists.find(figures.all, function(figure)
     return figure.name == name or figure.typed == name
   end) or figures.of_measure(measure, key)
+end
+
+--- Formats one value of a figure, with its unit, as `test` does.
+---@param figure sim.compare.Figure
+---@param value number
+---@return string
+function figures.value_text(figure, value)
+  if figure.unit == "ms" then
+    return format.milliseconds(value) .. " ms"
+  elseif figure.unit == "share" then
+    return format.percent(value)
+  elseif figure.unit == "bytes" then
+    return spread.bytes(value)
+  end
+  local is_ratio = figure.name == "messages" or figure.name == "copies"
+  return (is_ratio and format.ratio or format.number)(value)
 end
 
 local BYTES = { "B", "kB", "MB", "GB", "TB", "PB" }

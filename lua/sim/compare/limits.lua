@@ -1,17 +1,11 @@
---- Judges runs by the limits of --limits or --challenge, and ranks them by their cost.
----
---- sim.compare.standings uses this to find the winner of each condition. limits.mark ranks all rows
---- together, which decides the exit status and the column `limits` of pipes, CSV and JSON.
+--- Parses the limits of --limits, and judges a set of runs by them or by those of --challenge.
 -- @module sim.compare.limits
 
-local aggregate = require "sim.verdict.aggregate"
 local estimates = require "sim.base.estimates"
 local figures = require "sim.compare.figures"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local network = require "sim.network"
-local paired = require "sim.compare.paired"
-local rows_of = require "sim.compare.rows"
 local statistics = require "sim.compare.statistics"
 
 local limits = {}
@@ -30,13 +24,8 @@ local limits = {}
 ---@field challenge string? the challenge that has set all limits
 ---@field names_faults boolean? true if the user has named the faults
 ---@field needs_faults boolean whether a row's runs under faults must pass too
----@field shows_faults boolean? whether to print the means under faults although those runs need not
----   pass
-
----@class sim.compare.Entry a row in a ranking
----@field row sim.compare.Row
----@field sides sim.compare.Side[] the runs that give it its figures. The built-in figures come from
----   the first set. `reached` and custom metrics, which may occur only under faults, come from all
+---@field has_challenge boolean? true if the runs are those of a challenge, which says whether
+---   faults count
 
 --- Returns the figures that --cost and --limits name, beginning with the cost.
 ---@param goal sim.compare.Goal
@@ -46,110 +35,67 @@ function limits.named_figures(goal)
     lists.map(goal.bounds, function(bound) return bound.figure end))
 end
 
---- Returns the entry with which a row is ranked among all rows.
----@param row sim.compare.Row
+--- Lets a script's own metric win over a built-in figure whose `typed` name it has, such as
+--- "redundancy".
 ---@param goal sim.compare.Goal
----@return sim.compare.Entry
-function limits.entry_of(row, goal)
-  return { row = row, sides = { row.plain, goal.needs_faults and row.faulty or nil } }
-end
-
----@param entry sim.compare.Entry
----@param figure sim.compare.Figure
----@return sim.compare.Side[]
-local function sides_of(entry, figure)
-  return (figure.measure or figure.is_gain) and entry.sides or { entry.sides[1] }
-end
-
--- Returns the lowest share of the nodes that a value reached, or nil if it is unknown. The share is
--- measured both by tracing messages and by the nodes' final reads, and the lower result is used.
----@param sides sim.compare.Side[]
----@return number?
-local function reached(sides)
-  local share = 1
-  for _, side in ipairs(sides) do
-    if not (side.worst.reached or side.worst.shown) then
-      return nil
-    end
-    share = math.min(share, side.worst.reached or 1, side.worst.shown or 1)
+---@param cost_name string? the value of --cost
+---@param has_metric fun(name: string): any
+function limits.prefer_metrics(goal, cost_name, has_metric)
+  local function chosen(figure, name)
+    local is_own = name and name == figure.typed and has_metric(name)
+    return is_own and figures.of_measure(name, "mean") or figure
   end
-  return share
+  goal.cost = chosen(goal.cost, cost_name)
+  for _, bound in ipairs(goal.bounds) do
+    bound.figure = chosen(bound.figure, bound.name)
+  end
 end
 
---- The worst value of a figure; nil if the entry does not have it.
----@param entry sim.compare.Entry
+--- Returns the figure by which to count messages. Where values spread, that is messages per value,
+--- because each node's final read counts as an operation, and so makes a large cluster look cheap.
+--- It is messages per operation if a limit or the cost names those, or if a row lacks the other.
+---@param rows sim.compare.Row[]
+---@param goal sim.compare.Goal its `cost` may still be nil
+---@return sim.compare.Figure
+function limits.message_figure(rows, goal)
+  local per_operation, per_value = figures.by_name.messages, figures.by_name["per-value"]
+  local is_named = goal.cost == per_operation
+    or lists.find(goal.bounds, function(bound) return bound.figure == per_operation end)
+  local has_values = lists.find(rows, function(row) return limits.worst(row.plain, per_value) end)
+  local lacks_values = lists.find(rows, function(row)
+    return row.plain.valid == "valid" and not limits.worst(row.plain, per_value)
+  end)
+  return has_values and not (is_named or lacks_values) and per_value or per_operation
+end
+
+--- Returns the worst value of a figure among the seeds, or nil if the runs do not have it.
+---@param side sim.compare.Side
 ---@param figure sim.compare.Figure
 ---@param extreme? "min"|"max" which extreme is the worst; by default "min" if more is better
 ---@return number?
-function limits.worst(entry, figure, extreme)
+function limits.worst(side, figure, extreme)
   extreme = extreme or figure.is_gain and "min" or "max"
-  if entry.sides[1].is_empty and not figure.measure then
+  local worst = side.worst
+  if side.is_empty and not figure.measure then
     return nil
   elseif figure.name == "reached" and extreme == "min" then
-    return reached(entry.sides)
+    -- Both the traced messages and the final reads give this share, and the lower one counts.
+    return (worst.reached or worst.shown) and math.min(worst.reached or 1, worst.shown or 1)
   elseif figure.is_detail or not figure.measure and extreme == "max" then
-    return entry.sides[1].worst[figure.name]
+    return worst[figure.name]
   end
-  local values = lists.map(sides_of(entry, figure), function(side)
-    return (statistics.get(side.stats, figure) or {})[extreme]
-  end)
-  return values[1] and math[extreme](table.unpack(values))
+  return (statistics.get(side.stats, figure) or {})[extreme]
 end
 
---- Returns an entry's mean cost, and the set of runs that it comes from. If the cost is judged both
---- without and with faults, this returns the worse of the two means.
----@param entry sim.compare.Entry
----@param cost sim.compare.Figure
----@return sim.Estimate?
----@return sim.compare.Side? side
-function limits.cost(entry, cost)
-  local found, costlier = nil, nil
-  for _, side in ipairs(sides_of(entry, cost)) do
-    local estimate = statistics.get(side.stats, cost)
-    if estimate and (not found or (estimate.mean < found.mean) == (cost.is_gain == true)) then
-      found, costlier = estimate, side
-    end
-  end
-  return found, costlier
-end
-
---- Sorts entries by the cost of their worst seed, the cheapest first. Ties go to a row whose nodes
---- used the given --topology, then to the lower median latency, then to the lower max latency.
----@param entries sim.compare.Entry[]
----@param cost sim.compare.Figure
-function limits.sort(entries, cost)
-  local function rank(entry, figure)
-    local worst = limits.worst(entry, figure)
-    if not worst then
-      return math.huge
-    end
-    return figure.is_gain and -worst or worst
-  end
-  local keys = {}
-  for _, entry in ipairs(entries) do
-    keys[entry] = { rank(entry, cost),
-      entry.row.unused_topology and 1 or 0, -- a row whose --topology was used comes first
-      rank(entry, figures.by_name.median), rank(entry, figures.by_name.max),
-      entry.row.script .. entry.row.topology }
-  end
-  table.sort(entries, function(a, b)
-    for i, key in ipairs(keys[a]) do
-      if key ~= keys[b][i] then
-        return key < keys[b][i]
-      end
-    end
-    return false
-  end)
-end
-
---- Returns all rows in one list, the cheapest first.
----@param rows sim.compare.Row[]
+--- Returns the worst value of a figure. If the figure has a limit, such as peers:min>=2, the limit
+--- says which extreme is the worst.
+---@param side sim.compare.Side
+---@param figure sim.compare.Figure
 ---@param goal sim.compare.Goal
----@return sim.compare.Row[]
-function limits.sorted_rows(rows, goal)
-  local entries = lists.map(rows, function(row) return limits.entry_of(row, goal) end)
-  limits.sort(entries, goal.cost)
-  return lists.map(entries, function(entry) return entry.row end)
+---@return number?
+function limits.deciding_value(side, figure, goal)
+  local bound = lists.find(goal.bounds, function(one) return one.figure.name == figure.name end)
+  return limits.worst(side, figure, bound and (bound.is_floor and "min" or "max"))
 end
 
 ---@param figure sim.compare.Figure
@@ -189,135 +135,31 @@ function limits.kind(text)
   return bounds
 end
 
---- Says why a set of runs cannot win, whatever its figures. Values may miss some nodes if a limit
---- such as reached=99% judges that.
+--- Whether a failure or a warning keeps a set of runs from winning, whatever its figures. Values
+--- may miss some nodes if a limit such as reached=99% judges that.
 ---@param side sim.compare.Side
 ---@param goal sim.compare.Goal
----@return "not valid"|"has a defect"|nil
-function limits.why_out(side, goal)
+---@return boolean
+function limits.is_out(side, goal)
   local allows_misses = lists.find(goal.bounds, function(bound)
     return bound.figure.is_gain and bound.is_floor
   end)
   if allows_misses and side.stats and side.stats.not_only_misses == 0 then
-    return nil
+    return false
   end
-  return side.valid ~= "valid" and "not valid" or side.defect and "has a defect" or nil
+  return side.valid ~= "valid" or side.defect ~= nil
 end
 
---- Returns the limits that an entry misses.
----@param entry sim.compare.Entry
+--- Returns the limits that a set of runs misses. A figure that the runs lack misses its limit.
+---@param side sim.compare.Side
 ---@param bounds sim.compare.Bound[]
 ---@return sim.compare.Bound[]
-function limits.missed_bounds(entry, bounds)
+function limits.missed_bounds(side, bounds)
   return lists.filter(bounds, function(bound)
-    local worst = limits.worst(entry, bound.figure, bound.is_floor and "min" or "max")
+    local worst = limits.worst(side, bound.figure, bound.is_floor and "min" or "max")
     local margin = worst and estimates.gap(bound.number, worst) * (bound.is_floor and 1 or -1)
     return not margin or margin < 0 or margin == 0 and bound.is_open
   end)
-end
-
--- Names the limits that a row misses, as in "over: median max". Returns nil if it misses none.
----@param row sim.compare.Row
----@param goal sim.compare.Goal
----@return string?
-local function missed(row, goal)
-  local failed = { over = {}, under = {} }
-  for _, bound in ipairs(limits.missed_bounds(limits.entry_of(row, goal), goal.bounds)) do
-    table.insert(failed[bound.is_floor and "under" or "over"], bound.name)
-  end
-  local texts = lists.map({ "over", "under" }, function(direction)
-    return failed[direction][1] and direction .. ": " .. table.concat(failed[direction], " ")
-  end)
-  return texts[1] and table.concat(texts, "; ")
-end
-
----@param row sim.compare.Row
----@param goal sim.compare.Goal
----@return string # "within", or the reason why the row does not qualify
-local function judge(row, goal)
-  local plain = limits.why_out(row.plain, goal)
-  local faulty = goal.needs_faults and limits.why_out(row.faulty, goal)
-  if plain or faulty then
-    return faulty == "not valid" and faulty or plain or faulty --[[@as string]]
-  end
-  return missed(row, goal) or "within"
-end
-
---- Whether the seeds fail to prove that an entry costs more than the best entry. That is the case
---- if its mean cost is lower, or higher by no more than the confidence interval. Returns false if
---- there is no interval, as with a single seed.
----@param entry sim.compare.Entry
----@param best sim.compare.Entry
----@param cost sim.compare.Figure
----@return boolean
-function limits.overlaps(entry, best, cost)
-  local a, b = select(2, limits.cost(best, cost)), select(2, limits.cost(entry, cost))
-  local more = a and b and paired.difference(a, b, cost)
-  if not (more and more.ci95) then
-    return false
-  end
-  return more.mean * (cost.is_gain and -1 or 1) <= more.ci95
-end
-
---- Whether two entries have the same cost, traffic and latencies, as they do if an option or a
---- parameter had no effect. Their metrics and their successful operations may still differ.
----@param a sim.compare.Entry
----@param b sim.compare.Entry
----@param cost sim.compare.Figure
----@return boolean
-function limits.are_same(a, b, cost)
-  for i, side in ipairs(a.sides) do
-    for _, figure in ipairs(figures.kept) do
-      if figure.name ~= "ok" and side.worst[figure.name] ~= b.sides[i].worst[figure.name] then
-        return false
-      end
-    end
-  end
-  local mean, other = limits.cost(a, cost) or {}, limits.cost(b, cost) or {}
-  return mean.mean == other.mean and limits.worst(a, cost) == limits.worst(b, cost)
-end
-
---- Judges the rows, and returns the best: the cheapest row within the limits, except for the
---- baseline row that --mix adds. Each row's `limits` becomes "best", "within", "not valid", "has a
---- defect", or the missed limits, as in "over: median max".
----
---- The best row's `overlaps` lists the other rows within the limits that are not clearly more
---- expensive. If some of them have the same figures as the best row, they and the best row get
---- `is_tied`.
----@param rows sim.compare.Row[] the rows, sorted with the cheapest first
----@param goal sim.compare.Goal
----@return table? best
-function limits.mark(rows, goal)
-  local best
-  for _, row in ipairs(rows) do
-    row.limits = judge(row, goal)
-    local entry = limits.entry_of(row, goal)
-    local competes = row.limits == "within" and row.unmixed ~= row.script
-    if competes and not best then
-      best, row.limits = entry, "best"
-    elseif competes then
-      if limits.overlaps(entry, best, goal.cost) then
-        lists.add(best.row, "overlaps", { script = row.script, topology = row.topology })
-      end
-      if limits.are_same(entry, best, goal.cost) then
-        row.is_tied, best.row.is_tied = true, true
-      end
-    end
-  end
-  return best and best.row
-end
-
---- Whether some row is valid and within the limits. Returns "unknown" if none is, but a row whose
---- runs could not be judged meets the limits.
----@param rows sim.compare.Row[] rows that limits.mark has marked
----@param goal sim.compare.Goal
----@return sim.Validity
-function limits.validity(rows, goal)
-  return aggregate.any(lists.map(rows, function(row)
-    local valid = goal.needs_faults and rows_of.validity(row)
-      or not goal.needs_faults and row.plain.valid
-    return row.limits == "best" or valid == "unknown" and not missed(row, goal) and "unknown"
-  end))
 end
 
 return limits

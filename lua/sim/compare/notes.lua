@@ -8,15 +8,13 @@ local statistics = require "sim.compare.statistics"
 local verdicts = require "sim.show.verdict"
 
 ---@class (exact) sim.compare.Note
----@field sign "INVALID"|"unknown"|"!"|"note:" the word that begins the note in a pipe
+---@field kind "Failed"|"Unknown"|"Warning"|"Note" the word that begins the note
 ---@field text string
 ---@field row sim.compare.Row
 ---@field is_about_option boolean? true if it says that an option had no effect; other notes are
 ---   about the verdict of the row's runs
 
-local notes = {
-  SHOWN = 12, -- the most notes that are printed
-}
+local notes = {}
 
 local NOTE_COLUMNS = 400 -- a longer note is cut
 
@@ -44,9 +42,9 @@ end
 ---@return sim.compare.Note[]
 function notes.of(compared, name_of)
   -- If the challenge has no faults, a failure under faults is only a note.
-  local all, ignores_faults = {}, compared.goal.shows_faults and not compared.goal.needs_faults
-  local function add(row, sign, text)
-    lists.append(all, { text and { row = row, sign = sign,
+  local all, ignores_faults = {}, compared.goal.has_challenge and not compared.goal.needs_faults
+  local function add(row, kind, text)
+    lists.append(all, { text and { row = row, kind = kind,
       text = format.cut(format.clean(name_of(row) .. ": " .. text), NOTE_COLUMNS) } or nil })
   end
   for _, row in ipairs(compared.rows) do
@@ -54,29 +52,21 @@ function notes.of(compared, name_of)
     local faulty = statistics.why_invalid(row.faulty.stats)
     local faulty_defect = row.faulty.defect and "under faults, " .. row.faulty.defect
     if ignores_faults and not plain and (faulty or faulty_defect) then
-      add(row, "note:", "the challenge has no faults, so this does not count: "
+      add(row, "Note", "the challenge has no faults, so this does not count: "
         .. (faulty or faulty_defect))
     end
     if not plain then
-      add(row, "!", row.plain.defect or not (faulty or ignores_faults) and faulty_defect)
+      add(row, "Warning", row.plain.defect or not (faulty or ignores_faults) and faulty_defect)
     end
-    add(row, "INVALID", plain or not ignores_faults and faulty)
-    add(row, "unknown", why_unknown(row.plain, "") or why_unknown(row.faulty, "under faults, "))
-    add(row, "note:", row.faulty.valid == "valid" and idle_faults(row.faulty))
+    add(row, "Failed", plain or not ignores_faults and faulty)
+    add(row, "Unknown", why_unknown(row.plain, "") or why_unknown(row.faulty, "under faults, "))
+    add(row, "Note", row.faulty.valid == "valid" and idle_faults(row.faulty))
     if row.unused_topology then
-      table.insert(all, { row = row, sign = "!", is_about_option = true,
+      table.insert(all, { row = row, kind = "Warning", is_about_option = true,
         text = row.script .. " " .. row.unused_topology })
     end
   end
   return all
-end
-
---- Says how many notes are not printed. Returns "" if all are.
----@param all sim.compare.Note[]
----@return string
-function notes.further(all)
-  local more = #all - notes.SHOWN
-  return more > 0 and ("and %d more; --json has them all"):format(more) or ""
 end
 
 return notes

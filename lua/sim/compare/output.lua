@@ -1,9 +1,18 @@
---- Converts a row of compare to and from the form that `--json` writes and `--merge` reads. That
---- form and CSV have their own keys, which the rest of compare does not use. For example, the
---- figure `messages` is `msgs_per_op`, and under faults it is `fault_msgs_per_op`.
+--- Converts a row of compare to and from the form that `--json` writes and `--merge` reads.
+---
+--- `figures` has each figure under its name in --limits. `--merge` reads the older keys beside it,
+--- such as `msgs_per_op`, which every release has written. Under faults, a key has the prefix
+--- `fault_`.
 
+local failure = require "sim.base.failure"
 local figures = require "sim.compare.figures"
+local format = require "sim.base.format"
+local json = require "hearsay.json"
+local limits = require "sim.compare.limits"
+local lists = require "sim.base.lists"
 local paired = require "sim.compare.paired"
+local parts = require "sim.store.parts"
+local rows_of = require "sim.compare.rows"
 local schema = require "sim.base.schema"
 local statistics = require "sim.compare.statistics"
 local tried = require "sim.verdict.tried"
@@ -11,12 +20,12 @@ local verdicts = require "sim.show.verdict"
 
 local output = {}
 
---- A row has two sets of runs ("sides"), without and with faults. Each has a prefix for its keys.
+-- A row has two sets of runs ("sides"), without and with faults. Each has a prefix for its keys.
 ---@type {side: string, prefix: string}[]
-output.SIDES = { { side = "plain", prefix = "" }, { side = "faulty", prefix = "fault_" } }
+local SIDES = { { side = "plain", prefix = "" }, { side = "faulty", prefix = "fault_" } }
 
 -- These fields keep their names in JSON, except that the runs under faults add the prefix `fault_`.
-local UNCHANGED = { "valid", "defect", "is_empty", "stats", "tried", "standing", verdicts.KEY }
+local UNCHANGED = { "valid", "defect", "is_empty", "stats", "tried", verdicts.KEY }
 
 ---@param from table
 ---@return table
@@ -30,14 +39,24 @@ end
 
 --- Converts a row to its JSON object.
 ---@param row sim.compare.Row
+---@param goal sim.compare.Goal
 ---@return table
-function output.encode(row)
+function output.encode(row, goal)
   local data = copy(row)
-  for _, one in ipairs(output.SIDES) do
+  local listed = lists.append(limits.named_figures(goal), figures.kept)
+  data.topology, data.given_topology = rows_of.used_graph(row), row.topology
+  data.cost = goal.cost.name
+  for _, one in ipairs(SIDES) do
     local side = row[one.side] --[[@as sim.compare.Side]]
     local spread = side.graph and { graph = side.graph }
     data[one.side], data[one.prefix .. "spread"] = nil, spread
     data[one.prefix .. "by_seed"] = side.by_seed and paired.encode(side.by_seed)
+    data[one.prefix .. "standing"] = side.standing
+    data[one.prefix .. "missed"] = side.missed and json.array(side.missed)
+    data[one.prefix .. "figures"] = {}
+    for _, figure in ipairs(listed) do
+      data[one.prefix .. "figures"][figure.name] = limits.deciding_value(side, figure, goal)
+    end
     for _, key in ipairs(UNCHANGED) do
       data[one.prefix .. key] = side[key]
     end
@@ -52,12 +71,13 @@ function output.encode(row)
   return data
 end
 
---- Converts a JSON object that matches `output.schema` back to a row.
+--- Converts a JSON object in today's format back to a row.
 ---@param data table
 ---@return sim.compare.Row
 function output.decode(data)
   local row = copy(data)
-  for _, one in ipairs(output.SIDES) do
+  row.topology = data.given_topology
+  for _, one in ipairs(SIDES) do
     local function take(key)
       row[one.prefix .. key] = nil
       return data[one.prefix .. key]
@@ -91,12 +111,12 @@ end)
 
 local SETTING = schema.map(schema.either(schema.number, schema.text, "a number or a string"))
 
---- The schema of a row in a file for --merge.
-output.schema = schema.object({
-  script = schema.text, topology = schema.text,
-  valid = verdict, msgs_per_op = schema.number, median = schema.number, most = schema.number,
-  fault_valid = verdict, fault_msgs_per_op = schema.number, fault_most = schema.number,
-}, { fault_median = schema.number, spread = SPREAD, fault_spread = SPREAD,
+local ROW = schema.object({
+  script = schema.text, valid = verdict, msgs_per_op = schema.number,
+  fault_valid = verdict, fault_msgs_per_op = schema.number,
+}, { topology = schema.text, given_topology = schema.text,
+  median = schema.number, most = schema.number,
+  fault_median = schema.number, fault_most = schema.number, spread = SPREAD, fault_spread = SPREAD,
   defect = schema.text, fault_defect = schema.text, unmixed = schema.text,
   unused_topology = schema.text,
   policy = schema.object({ name = schema.text },
@@ -110,5 +130,44 @@ output.schema = schema.object({
     { workload = schema.text, unit = schema.text, faults = schema.text }, schema.any),
   ok_fraction = schema.number, fault_ok_fraction = schema.number,
 }, schema.any)
+
+-- The schema of a row in a file for --merge, in any format.
+local function row_schema(v, path)
+  return ROW(v, path) or not (v.given_topology or v.topology) and "topology is missing" or nil
+end
+
+--- Merges the --json files of several machines. The machines may have divided either the seeds or
+--- the scripts among them.
+---@param line sim.CommandLine
+---@return sim.compare.Row[]
+---@return boolean had_limits # whether the files were judged by limits, which they do not store
+function output.merge(line)
+  local list = parts.read(line, "compare", row_schema)
+  parts.check_options(list)
+  local merged, by_id, parts_by_id = {}, {}, {}
+  for _, part in ipairs(list) do
+    local more = output.decode(part.data)
+    local id = rows_of.id(more)
+    local row = by_id[id]
+    if row then
+      row.plain = rows_of.add_sides(row.plain, more.plain)
+      row.faulty = rows_of.add_sides(row.faulty, more.faulty)
+    else
+      by_id[id] = more
+      table.insert(merged, more)
+    end
+    lists.add(parts_by_id, id, part)
+  end
+  local first
+  for _, row in ipairs(merged) do
+    parts.join(row, parts_by_id[rows_of.id(row)])
+    first = first or row.format and row
+    if row.format and json.encode(row["seed-ranges"]) ~= json.encode(first["seed-ranges"]) then
+      failure.raise(format.clean(("the files have different scripts, with different seeds: %s on "
+        .. "%s, and %s on %s"):format(first.script, first.topology, row.script, row.topology)))
+    end
+  end
+  return merged, lists.find(list, function(part) return part.data.missed end) ~= nil
+end
 
 return output

@@ -46,19 +46,23 @@ end
 ---@param shown sim.compare.TableLine
 ---@param name string
 ---@param goal sim.compare.Goal
+---@param columns sim.compare.TableColumn[]
 ---@return table? # the line's point in the plot that frontier.js draws; nil if it has no cost
-local function point_of(shown, name, goal)
+local function point_of(shown, name, goal, columns)
   local line, side = shown.line, shown.line.side
-  local cost = limits.cost(line, goal.cost)
-  if not (cost and limits.worst(line, goal.cost)) then
+  local cost = statistics.get(side.stats, goal.cost)
+  if not (cost and limits.worst(line.side, goal.cost)) then
     return nil
   end
   local failed, own = line.failed or line.is_fragile and line.row.faulty, side.stats.figures
   ---@type table<string, any>
   local point = { kind = "ours", name = name, standing = line.standing, remark = shown.remark,
-    why = failed and (statistics.why_invalid(failed.stats) or failed.defect) or nil, errors = {} }
-  for key, estimate in pairs({ servers = cost, median = own.median, most = own.max,
-    all = side.worst.all and own.all }) do
+    why = failed and (statistics.why_invalid(failed.stats) or failed.defect) or nil, errors = {},
+    missed = json.array(lists.distinct(lists.map(columns, function(column)
+      return lists.contains(side.missed or {}, column.figure.name) and column.name or nil
+    end))) }
+  for key, estimate in pairs({ servers = cost, median = side.worst.median and own.median,
+    most = side.worst.max and own.max, all = side.worst.all and own.all }) do
     point[key], point.errors[key] = estimate.mean, estimate.ci95
   end
   return point
@@ -67,8 +71,9 @@ end
 -- Returns the data of the plot that frontier.js draws for one section of the table.
 ---@param section {title: string, lines: sim.compare.TableLine[]}
 ---@param compared sim.compare.Result
+---@param columns sim.compare.TableColumn[]
 ---@return table
-local function plot_of(section, compared)
+local function plot_of(section, compared, columns)
   local goal, cost = compared.goal, compared.goal.cost
   local has_choices = standings.has_choices(compared.groups)
   local found = lists.map(section.lines, function(shown)
@@ -86,7 +91,7 @@ local function plot_of(section, compared)
     points = lists.map(section.lines, function(shown)
       local name = compared.choices.names[shown.line.row]
       return point_of(shown, (has_choices or shown.line.condition == "") and name
-        or shown.line.condition, goal)
+        or shown.line.condition, goal, columns)
     end) }
 end
 
@@ -155,8 +160,13 @@ end
 ---@return string
 function page.render(compared, bins)
   local shown = comparison_table.of(compared)
-  local plots = lists.map(shown.sections, function(section) return plot_of(section, compared) end)
-  local mark, sentences = conclusion.winners(compared)
+  local plots = lists.map(shown.sections, function(section)
+    return plot_of(section, compared, shown.columns)
+  end)
+  local mark, sentences = conclusion.of(compared)
+  if not compared.goal.picks_winner then
+    lists.append(sentences, conclusion.winners(compared))
+  end
   local facts = { compared.header.workload, compared.title.program:match(".+") }
   lists.append(facts, compared.header.facts)
   plots[1].study = study_of(compared, bins)

@@ -19,7 +19,7 @@ local paired = {}
 --- are the built-in figures, the mean and the count of each metric, and the cost.
 ---@param seed integer
 ---@param stats sim.compare.Statistics the statistics of that run alone
----@param cost sim.compare.Figure
+---@param cost sim.compare.Figure?
 ---@return sim.compare.BySeed
 function paired.of(seed, stats, cost)
   local list, values = lists.append({ cost }, figures.all), {}

@@ -152,6 +152,15 @@ function plan.first_value(name, text)
     or text
 end
 
+--- Returns the program's arguments, with the first value of each swept parameter. The program is
+--- started with them to find its workload.
+---@param opts sim.CommandLine
+---@return string[]
+function plan.first_arguments(opts)
+  local settings, rest = sweep.expand(opts.args, opts.parameter_count or 0, 2)
+  return lists.append(settings[1], rest)
+end
+
 ---@param a table
 ---@param b table
 ---@return table
@@ -318,6 +327,11 @@ function plan.make(opts)
   local rows, runs, topologies = {}, {}, opts.several.topology
   local faulty = sources.is_given(opts.run) and {} or { nemesis = faults.of_maelstrom }
   local dimensions, args, swept = dimensions_of(opts)
+  local asked, base = assert(opts.asked), opts.run
+  if base.engine.is_script and not (asked.nodes or asked["node-count"]) then
+    -- The nodes may have come from the graph of the first row, and other rows have other graphs.
+    base = description.vary(base, { nodes = false, ["node-count"] = false })
+  end
   local count = 2.0 * #opts.several.bin * math.max(#topologies, 1) * opts.seeds
   for _, values in ipairs(dimensions) do
     count = count * #values
@@ -330,7 +344,7 @@ function plan.make(opts)
         rows[#rows + 1] = { script = one.name, topology = topology, unmixed = one.unmixed,
           choice = one.choice, condition = one.condition,
           setting = next(one.setting) and one.setting or nil }
-        local run = description.vary(opts.run, joined(one.changes, { args = args,
+        local run = description.vary(base, joined(one.changes, { args = args,
           bin = kinds.command_words(one.bin), topology = topologies[1] and topology or false }))
         for _, changes in ipairs({ FAULT_FREE, faulty }) do
           runs[#runs + 1] = options.resolve(description.vary(run, changes))

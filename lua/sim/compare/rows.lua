@@ -1,15 +1,9 @@
 --- The rows of compare. A row has two sides: its runs without faults, and those under faults.
 
 local aggregate = require "sim.verdict.aggregate"
-local challenges = require "sim.options.challenges"
-local failure = require "sim.base.failure"
 local figures = require "sim.compare.figures"
-local format = require "sim.base.format"
-local json = require "hearsay.json"
 local lists = require "sim.base.lists"
-local output = require "sim.compare.output"
 local paired = require "sim.compare.paired"
-local parts = require "sim.store.parts"
 local statistics = require "sim.compare.statistics"
 local tried = require "sim.verdict.tried"
 local verdicts = require "sim.show.verdict"
@@ -23,15 +17,13 @@ local verdicts = require "sim.show.verdict"
 ---   `seed` as a field
 ---@field tried sim.Tried? the faults that were injected
 ---@field is_empty boolean? true if some seed had no successful operation
----@field lacks_latency boolean? true if some seed has only the time of its replies, in place of a
----   latency of the workload. Files for --merge do not store it
----@field worst table<string, number> the worst value of each figure, by name. A detail, or a
----   figure about how values spread, is missing if any seed lacks it, as when values never reached
----   all nodes
+---@field worst table<string, number> the worst value of each figure, by name. A figure is missing
+---   if any seed lacks it, as when values never reached all nodes
 ---@field graph string? the topology that the nodes used; nil unless the spread of values was traced
 ---@field stats sim.compare.Statistics? the means of the seeds
 ---@field standing sim.compare.Standing? how these runs fare against the other choices under the
 ---   same condition. The runs under the default partitions have no standing
+---@field missed string[]? the names of the figures that miss their limits; nil without limits
 ---@field by_seed sim.compare.BySeed? the figures of each seed
 
 ---@class sim.compare.Row
@@ -45,11 +37,6 @@ local verdicts = require "sim.show.verdict"
 ---@field faulty sim.compare.Side the runs under faults
 ---@field setting table<string, number|string>? the swept values
 ---@field unmixed string? the `script` of the matching row without --mix
----@field limits string? the verdict against the limits, such as "best", "within" or "over: median".
----   This field and the next two rank all rows together, as pipes, CSV and the exit status do
----@field overlaps {script: string, topology: string}[]? in the best row, the other rows within the
----   limits that are not clearly more expensive
----@field is_tied true? set in the best row and in rows with the same figures, if there are any
 ---@field header sim.compare.Header? what the screen says about the runs; set once they have ended
 ---@field options string[]? the options of the runs, which sim.store.parts sets
 ---@field format integer? the version of the file format for --merge, which sim.store.parts sets
@@ -86,12 +73,12 @@ local function add_tried(a, b)
   end
 end
 
--- Combines the results of two sets of seeds, keeping the worse verdict and the worst value of each
--- figure.
+--- Combines the results of two sets of seeds, keeping the worse verdict and the worst value of each
+--- figure.
 ---@param a sim.compare.Side?
 ---@param b sim.compare.Side
 ---@return sim.compare.Side
-local function add_sides(a, b)
+function rows.add_sides(a, b)
   if not a then
     return b
   end
@@ -100,13 +87,10 @@ local function add_sides(a, b)
     local x, y = a.worst[figure.name], b.worst[figure.name]
     if x and y then
       worst[figure.name] = (figure.is_gain and math.min or math.max)(x, y)
-    elseif not (figure.is_true or figure.is_detail) then
-      worst[figure.name] = x or y
     end
   end
   return { valid = VERDICTS[aggregate.all({ VALIDITIES[a.valid], VALIDITIES[b.valid] })],
     defect = a.defect or b.defect, is_empty = a.is_empty or b.is_empty, worst = worst,
-    lacks_latency = a.lacks_latency or b.lacks_latency,
     [verdicts.KEY] = worse_of(a[verdicts.KEY], b[verdicts.KEY]),
     tried = add_tried(a.tried, b.tried),
     graph = a.graph and b.graph and common_graph(a.graph, b.graph),
@@ -119,10 +103,14 @@ end
 ---@param row sim.compare.Row
 ---@param side "plain"|"faulty"
 ---@param outcome table the summary of the run that sim.compare.task made
----@param cost sim.compare.Figure
-function rows.add_run(row, side, outcome, cost)
+---@param how {cost: sim.compare.Figure?, unit: string} the cost if the user has named one, and what
+---   the latencies of the comparison measure
+function rows.add_run(row, side, outcome, how)
   local of_run, spread = outcome.figures, outcome.figures.spread
   local values = figures.read(figures.kept, of_run)
+  if of_run.unit ~= how.unit then -- a run in which no read showed a value has only reply times
+    values.median, values.max = nil, nil
+  end
   if side == "plain" then
     row.unused_topology = row.unused_topology or outcome.unused_topology
     row.policy = row.policy or outcome.policy
@@ -130,11 +118,11 @@ function rows.add_run(row, side, outcome, cost)
   local verdict, tried_once = verdicts.with(outcome.verdict, { seed = outcome.seed }), tried.new()
   tried.add_run(tried_once, verdict, outcome.seed)
   local stats = statistics.of(outcome, of_run.is_empty and {} or values)
-  row[side] = add_sides(row[side], { valid = VERDICTS[verdict.valid], defect = of_run.defect,
-    [verdicts.KEY] = verdict, tried = tried_once,
-    is_empty = of_run.is_empty, worst = values, lacks_latency = not challenges.has_latency(of_run),
-    graph = spread and (spread.graph and spread.graph.name or "none"),
-    stats = stats, by_seed = paired.of(outcome.seed, stats, cost) })
+  row[side] = rows.add_sides(row[side], { valid = VERDICTS[verdict.valid],
+    defect = of_run.defect, [verdicts.KEY] = verdict, tried = tried_once,
+    is_empty = of_run.is_empty, worst = values,
+    graph = spread and (spread.graph and spread.graph.name or spread["chosen-graph"] or "none"),
+    stats = stats, by_seed = paired.of(outcome.seed, stats, how.cost) })
 end
 
 --- Whether all runs of a row are valid.
@@ -161,13 +149,21 @@ function rows.is_never(side, name)
     and not (side.is_empty or side.worst[name])
 end
 
---- Names the graph over which a row's values travelled without faults. If that graph is unknown,
---- this names the topology that the simulator suggested.
+--- Names the graph over which a row's values travelled without faults. Returns nil if it is not
+--- known, as for a workload that does not spread values.
+---@param row sim.compare.Row
+---@return string?
+function rows.used_graph(row)
+  return row.plain.graph ~= "none" and row.plain.graph or nil
+end
+
+--- Names a row's graph for people. If the graph that its values used is unknown, this names the
+--- topology that the simulator suggested.
 ---@param row sim.compare.Row
 ---@return string
 function rows.topology(row)
-  local used = row.plain.graph
-  if not used or used == "none" then
+  local used = rows.used_graph(row)
+  if not used then
     return row.topology
   elseif used == "varies" then
     return "varies, given " .. row.topology
@@ -216,41 +212,6 @@ function rows.by_name(all, name_of)
   local list = lists.append({}, all)
   table.sort(list, function(a, b) return keys[a] < keys[b] end)
   return list
-end
-
---- Merges the --json files of several machines. The machines may have divided either the seeds or
---- the scripts among them.
----@param line sim.CommandLine
----@return table[]
----@return boolean had_limits # whether the files were judged by limits, which they do not store
-function rows.merge(line)
-  local list = parts.read(line, "compare", output.schema)
-  parts.check_options(list)
-  local merged, by_name = {}, {}
-  for _, part in ipairs(list) do
-    local name = rows.id(part.data)
-    if not by_name[name] then
-      merged[#merged + 1] = output.decode(part.data)
-    end
-    lists.add(by_name, name, part)
-  end
-  local first
-  for _, row in ipairs(merged) do
-    local same = by_name[rows.id(row)]
-    for i = 2, #same do
-      local more = output.decode(same[i].data)
-      row.plain, row.faulty = add_sides(row.plain, more.plain), add_sides(row.faulty, more.faulty)
-    end
-    row.limits, row.overlaps, row.is_tied = nil, nil, nil -- limits.mark sets these again
-    row.plain.standing, row.faulty.standing = nil, nil -- and standings.rank these
-    parts.join(row, same)
-    first = first or row.format and row
-    if row.format and json.encode(row["seed-ranges"]) ~= json.encode(first["seed-ranges"]) then
-      failure.raise(format.clean(("the files have different scripts, with different seeds: %s on "
-        .. "%s, and %s on %s"):format(first.script, first.topology, row.script, row.topology)))
-    end
-  end
-  return merged, lists.find(list, function(part) return part.data.limits end) ~= nil
 end
 
 return rows

@@ -1,23 +1,26 @@
---- Groups the rows of compare by their condition, and finds the winner of each group.
+--- Groups the rows of compare by their condition, and finds the winner of each group. The screen,
+--- the page, CSV, JSON and the exit status all show this one ranking.
 ---
 --- A fault that the user has named is a condition, so each row then appears twice: with its figures
 --- without the fault, and with those under it. The partitions that compare adds by default, and
 --- those of a challenge, only check that a row stays valid.
 
-local figures = require "sim.compare.figures"
+local aggregate = require "sim.verdict.aggregate"
 local labels = require "sim.compare.labels"
 local limits = require "sim.compare.limits"
 local lists = require "sim.base.lists"
+local order = require "sim.compare.order"
 local rows_of = require "sim.compare.rows"
 local sorted = require "hearsay.sorted"
 
---- "cheapest" is the winner of a condition, and "tied" has the cost and the latencies of another
---- cheapest choice. "within" meets the limits, "missed" does not, and "failed" has a failure or a
---- warning.
----@alias sim.compare.Standing "cheapest"|"tied"|"within"|"missed"|"failed"
+--- "cheapest" is the winner of a condition. If no choice is clearly ahead, the leading choices are
+--- "tied" if they have the same figures, and otherwise "close". "within" meets the limits, "missed"
+--- does not, and "failed" has a failure or a warning.
+---@alias sim.compare.Standing "cheapest"|"tied"|"close"|"within"|"missed"|"failed"
 
----@class sim.compare.Line: sim.compare.Entry one choice under one condition
----@field side sim.compare.Side the runs under that condition, which is the only item of `sides`
+---@class sim.compare.Line one choice under one condition
+---@field row sim.compare.Row
+---@field side sim.compare.Side the runs under that condition
 ---@field condition string the title of the condition
 ---@field standing sim.compare.Standing
 ---@field missed sim.compare.Bound[]
@@ -29,23 +32,35 @@ local sorted = require "hearsay.sorted"
 ---@class sim.compare.Group the choices under one condition
 ---@field title string such as "with 5% loss"; empty if there is only one condition
 ---@field lines sim.compare.Line[] the cheapest first
----@field cheapest sim.compare.Line[] the winner, or the lines that tie. A single choice never wins
----@field close sim.compare.Line[] the lines that are not clearly more expensive than the winner
+---@field leaders sim.compare.Line[] the winner, or the lines that are tied or close. A single
+---   choice never wins
 
 local standings = {}
 
--- Returns the limits that a line misses. A metric that occurs only under faults, such as the time
--- to detect a crash, has no limit in the runs without them, and the other way round.
----@param line sim.compare.Line
+-- Returns the limits that a set of runs misses. A metric that occurs only under faults, such as the
+-- time to detect a crash, has no limit in the runs without them, and the other way round.
+---@param row sim.compare.Row
+---@param side sim.compare.Side
 ---@param goal sim.compare.Goal
 ---@return sim.compare.Bound[]
-local function missed_by(line, goal)
-  local both = limits.entry_of(line.row, goal)
-  return limits.missed_bounds(line, lists.filter(goal.bounds, function(bound)
-    local is_elsewhere = bound.figure.measure and not limits.worst(line, bound.figure)
-      and limits.worst(both, bound.figure)
+local function missed_by(row, side, goal)
+  local other = side == row.plain and row.faulty or row.plain
+  return limits.missed_bounds(side, lists.filter(goal.bounds, function(bound)
+    local is_elsewhere = goal.needs_faults and bound.figure.measure
+      and not limits.worst(side, bound.figure) and limits.worst(other, bound.figure)
     return goal.picks_winner and not is_elsewhere
   end))
+end
+
+-- Whether a row misses a limit under a challenge's faults. Only the limits on the nodes that values
+-- reach, and those on metrics, apply there.
+---@param row sim.compare.Row
+---@param goal sim.compare.Goal
+---@return boolean
+local function misses_in_check(row, goal)
+  return goal.needs_faults and lists.find(missed_by(row, row.faulty, goal), function(bound)
+    return bound.figure.measure or bound.figure.is_gain
+  end) ~= nil
 end
 
 ---@param row sim.compare.Row
@@ -54,53 +69,44 @@ end
 ---@param goal sim.compare.Goal
 ---@return sim.compare.Line
 local function line_of(row, side, title, goal)
-  local line = { row = row, side = side, sides = { side }, condition = title }
-  line.missed = missed_by(line, goal)
-  line.failed = limits.why_out(side, goal) and side or nil
+  local line = { row = row, side = side, condition = title, missed = missed_by(row, side, goal) }
+  line.failed = limits.is_out(side, goal) and side or nil
   local is_invalid = line.failed and side.valid == "INVALID"
-  if not (is_invalid or goal.names_faults) and limits.why_out(row.faulty, goal) then
+  if not (is_invalid or goal.names_faults) and limits.is_out(row.faulty, goal) then
     if goal.needs_faults or not goal.picks_winner then
       line.fails_too = line.failed and row.faulty.valid == "INVALID"
       line.failed = line.failed or row.faulty
     else
-      line.is_fragile = row.faulty.valid == "INVALID" and not goal.shows_faults
+      line.is_fragile = row.faulty.valid == "INVALID" and not goal.has_challenge
     end
-  elseif not (line.failed or goal.names_faults) and goal.picks_winner and not line.missed[1]
-    and limits.missed_bounds(limits.entry_of(row, goal), goal.bounds)[1] then
-    line.failed = row.faulty -- under a challenge's faults, it misses nodes or a limit on a metric
+  elseif not (line.failed or goal.names_faults or line.missed[1]) and misses_in_check(row, goal)
+  then
+    line.failed = row.faulty
   end
   line.standing = line.failed and "failed" or line.missed[1] and "missed" or "within"
   return line
 end
 
--- Whether two lines are equal in all figures by which they are ranked.
----@param a sim.compare.Line
----@param b sim.compare.Line
----@param cost sim.compare.Figure
----@return boolean
-local function are_tied(a, b, cost)
-  return not lists.find({ cost, figures.by_name.median, figures.by_name.max }, function(figure)
-    return limits.worst(a, figure) ~= limits.worst(b, figure)
-  end)
-end
-
--- Sorts the lines of a group, and marks its winner.
+-- Sorts the lines of a group, and marks its leaders: the first line that is good enough, and each
+-- other such line that it is not clearly ahead of.
 ---@param group sim.compare.Group
 ---@param cost sim.compare.Figure
 local function rank(group, cost)
-  limits.sort(group.lines, cost)
+  order.sort(group.lines, cost)
   local within = lists.filter(group.lines[2] and group.lines or {}, function(line)
-    return line.standing == "within" and limits.worst(line, cost)
+    return line.standing == "within" and limits.worst(line.side, cost)
   end)
-  for _, line in ipairs(within) do
-    if are_tied(line, within[1], cost) then
-      table.insert(group.cheapest, line)
-    elseif limits.overlaps(line, within[1], cost) then
-      table.insert(group.close, line)
+  local standing = "cheapest"
+  group.leaders[1] = within[1]
+  for i = 2, #within do
+    local lead = order.lead(within[1].side, within[i].side, cost)
+    if lead ~= "ahead" then
+      table.insert(group.leaders, within[i])
+      standing = lead == "same" and standing ~= "close" and "tied" or "close"
     end
   end
-  for _, line in ipairs(group.cheapest) do
-    line.standing = group.cheapest[2] and "tied" or "cheapest"
+  for _, line in ipairs(group.leaders) do
+    line.standing = standing
   end
 end
 
@@ -118,7 +124,8 @@ local function by_condition(rows)
     function(key) return by_key[key] end)
 end
 
---- Returns a group for each condition, and records the `standing` of each row's runs.
+--- Returns a group for each condition, and records in each row's runs their `standing`, and the
+--- limits that they have `missed`.
 ---@param rows sim.compare.Row[]
 ---@param goal sim.compare.Goal
 ---@param faults string a description of the faults, in case the user has named them
@@ -132,16 +139,42 @@ function standings.rank(rows, goal, faults)
   for _, same in ipairs(by_condition(rows)) do
     for _, side in ipairs(sides) do
       local title = labels.of_condition(same[1].condition, side.faults)
-      local group = { title = title, cheapest = {}, close = {},
+      local group = { title = title, leaders = {},
         lines = lists.map(same, function(row) return line_of(row, row[side.key], title, goal) end) }
       rank(group, goal.cost)
       for _, line in ipairs(group.lines) do
         line.side.standing = line.standing
+        if goal.picks_winner then
+          line.side.missed = lists.map(line.missed, function(bound) return bound.figure.name end)
+        end
       end
       table.insert(groups, group)
     end
   end
   return groups
+end
+
+-- Whether a line is valid and within the limits. That is unknown if its runs could not be judged,
+-- unless a figure that they do have misses a limit.
+---@param line sim.compare.Line
+---@return sim.Validity
+local function validity_of(line)
+  if not line.failed then
+    return not line.missed[1]
+  end
+  local has_missed = lists.find(line.missed, function(bound)
+    return limits.worst(line.side, bound.figure)
+  end)
+  return line.failed.valid == "unknown" and not (has_missed or line.fails_too) and "unknown"
+end
+
+--- Whether every condition has a choice that is valid and within the limits.
+---@param groups sim.compare.Group[]
+---@return sim.Validity
+function standings.validity(groups)
+  return aggregate.all(lists.map(groups, function(group)
+    return aggregate.any(lists.map(group.lines, validity_of))
+  end))
 end
 
 --- Whether the user has more than one choice under some condition.

@@ -24,7 +24,8 @@ local GAP = 2
 local MAX_HEADING_ROWS = 4
 local MIN_NAME = 11 -- the columns that the names keep, however many figures have limits
 
-local REMARK_COLORS = { cheapest = "VALID", tied = "VALID", missed = "UNKNOWN", failed = "INVALID" }
+local REMARK_COLORS = { cheapest = "VALID", tied = "VALID", close = "VALID", missed = "UNKNOWN",
+  failed = "INVALID" }
 
 ---@param texts string[]
 ---@return integer

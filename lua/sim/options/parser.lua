@@ -30,6 +30,8 @@ local workloads = require "sim.workloads"
 ---@field swept string[]? the options that accept a list or a range, as --rate does in `compare`
 ---@field first_value? fun(name: string, text: string): string returns the first value of a swept
 ---   option's list or range
+---@field first_arguments? fun(opts: sim.CommandLine): string[] returns the program's arguments,
+---   with the first value of each swept parameter
 ---@field shortcut? fun(args: string[]): integer? called before the arguments are parsed. If it
 ---   returns an exit status, the command is done
 ---@field in_virtual_time boolean?
@@ -223,7 +225,8 @@ local function describe_run(opts, command)
   if not opts.bin and not opts.live and not opts.merge and not opts.help then
     refuse("expected a script, as in %s %s challenges/echo_1.lua", program.sim, command.name)
   end
-  local values, given = { args = opts.args }, {}
+  local args = command.first_arguments and command.first_arguments(opts) or opts.args
+  local values, given = { args = args }, {}
   for _, option in ipairs(option_table.of_run) do
     local name, key = option.name, key_of(option)
     if opts.given[name] then

@@ -94,13 +94,37 @@ local function header_of(options)
   return { facts = facts, faults = faults[1] and table.concat(faults, " ") }
 end
 
--- Rows of releases up to 0.16.0 have no choice, condition or header.
+-- If no read showed a value, a run has no stable latency. Rows up to format 2 have the time of its
+-- replies in that place.
+---@param data table a part of compare
+---@param prefix string the prefix of the keys, "" or "fault_"
+local function drop_reply_times(data, prefix)
+  if (data[prefix .. "spread"] or {}).shown == 0 then
+    data[prefix .. "median"], data[prefix .. "most"] = nil, nil
+    data.header.unit = "stable everywhere"
+    for _, key in ipairs({ "stats", "by_seed" }) do
+      local by_name = (data[prefix .. key] or {}).figures or {}
+      by_name.median, by_name.max = nil, nil
+    end
+  end
+end
+
+-- Up to format 2, `topology` is the value of --topology, and `limits`, `overlaps` and `is_tied`
+-- rank the rows of all conditions together. Rows of releases up to 0.16.0 have no choice, condition
+-- or header.
 ---@param data table a part of compare
 local function upgrade_row(data)
   if not (data.choice and data.condition) then
     separate_condition(data)
   end
   data.header = data.header or header_of(data.options or {})
+  if not data.given_topology then
+    data.format, data.given_topology = data.format and 3, data.topology
+    data.missed = data.limits and {} -- this key shows that limits applied
+    data.limits, data.overlaps, data.is_tied = nil, nil, nil
+    drop_reply_times(data, "")
+    drop_reply_times(data, "fault_")
+  end
 end
 
 local UPGRADES = { explore = upgrade_search, compare = upgrade_row }

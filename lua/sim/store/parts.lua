@@ -25,7 +25,9 @@ local sorted = require "hearsay.sorted"
 local sources = require "sim.nemesis.sources"
 local system = require "sim.base.system"
 
-local FORMAT = 2
+-- The format that each command writes. Labels begin with format 2.
+local FORMATS = { explore = 2, compare = 3 }
+local FIRST_LABELLED = 2
 
 -- A part does not list these options, since its script hash and seed ranges already cover them.
 local LABELLED = { "bin", "seed" }
@@ -89,12 +91,13 @@ end
 
 --- Adds to a part the label that says what ran: the script's hash, the options and the seeds.
 ---@param data table the figures
+---@param command "explore"|"compare"
 ---@param line sim.CommandLine
 ---@param opts sim.Description the description of the part's first run
 ---@param count integer how many seeds ran, from opts.seed up
 ---@param apart? string[] the options to leave out of the label, because the part stores them in
 ---   other fields; "--" stands for the program's arguments
-function parts.label(data, line, opts, count, apart)
+function parts.label(data, command, line, opts, count, apart)
   local words, given = json.array(), description.copy(line.run).given
   for name, text in pairs(line.given) do
     given[name] = text
@@ -111,7 +114,8 @@ function parts.label(data, line, opts, count, apart)
   lists.append(words, lists.contains(apart or {}, "--") and opts.args
     or { table.unpack(description.command(opts), 2) })
   lists.append(words, opts.program.limits or {})
-  data.format, data["script-hash"], data.options = FORMAT, hash_files(files_of(opts, given)), words
+  data.format, data.options = FORMATS[command], words
+  data["script-hash"] = hash_files(files_of(opts, given))
   data["seed-ranges"] = json.array({ count > 0 and { opts.seed, opts.seed + count - 1 } or nil })
 end
 
@@ -143,10 +147,11 @@ end
 
 local function check_part(data, path, command, figures)
   local version = type(data) == "table" and data.format
-  if math.type(version) == "integer" and version > FORMAT then
+  local is_number = math.type(version) == "integer"
+  if is_number and version > FORMATS[command] then
     refuse("%s has format %d, which is newer than this Hearsay reads (up to %d); update Hearsay",
-      path, version, FORMAT)
-  elseif version and version ~= FORMAT then
+      path, version, FORMATS[command])
+  elseif version and not (is_number and version >= FIRST_LABELLED) then
     refuse("%s has the unknown format %s", path, format.short(version))
   end
   local wrong = figures(data, nil) or version and LABEL(data)

@@ -7,7 +7,7 @@ def broadcasts():
     return comparison("broadcast", "--bin", "challenges/broadcast_3b.lua", "--bin",
                       "./node challenges/broadcast_3d.lua window=0.1", "--bin",
                       "challenges/broadcast_3e.lua", "--node-count", "25", "--rate", "100",
-                      "--latency", "100", "--time-limit", "5")
+                      "--latency", "100", "--time-limit", "5", "--cost", "messages")
 
 
 class FrontierTest(PageCase):
@@ -37,9 +37,21 @@ class FrontierTest(PageCase):
         self.assertEqual(["too slow", "cheapest"],
                          self.all("#frontier tbody tr", "e.cells[4].textContent"))
 
+    def test_a_point_shows_that_it_misses_a_limit_that_is_on_no_axis(self):
+        b = self.open(comparison("other", "challenges/broadcast_3e.lua", "window=0.1,1", "--time-limit",
+                                 "5", "--limits", "median=5000,all=700"))
+        self.assertEqual([], b.complaints())
+        self.assertIn("against max latency", self.label(".picture svg"))
+        self.assertEqual([1, 1], [self.count(".picture path.point.over"),
+                                  self.count(".picture circle.point")])
+        self.assertIn("misses the limit on maximum time to all nodes", self.text(".picture"))
+        b.run("document.querySelector('.picture svg').focus()")
+        b.keys("end")
+        self.assertRegex(self.text("#said"), "^window=1,.*misses the limit on maximum time")
+
     def test_it_begins_with_the_winner_and_the_frontier(self):
         self.open(broadcasts())
-        self.assertRegex(self.text(".verdict"), r"^broadcast_3e.lua is the cheapest\.$")
+        self.assertRegex(self.text(".verdict"), r"^1 of 3 rows failed\s+broadcast_3e.lua is the cheapest\.$")
         self.assertEqual(["heading", "frontier"], self.all("main > section", "e.id")[:2])
         self.assertLess(self.boxes(".compared")[0][3], 500)
 

@@ -129,6 +129,6 @@ def of_maelstrom():
 
 
 def comparison(name, *options):
-    """The path of the page that ./sim compare writes."""
+    """The path of the page that ./sim compare writes, by default for one seed."""
     path = os.path.join(_folder, name + ".html")
-    return _made(path, "compare", "--page", path, *options)
+    return _made(path, "compare", "--page", path, "--seeds", "1", *options)

@@ -124,10 +124,11 @@ describe("the policy in force", function()
   end)
 
   it("is a column of compare", function()
-    local ran = sh:run("./sim compare " .. SCRIPT .. " policy=hub,push topology=star,line" .. SHORT)
-    assert.matches("policy=hub topology=line +line +batch ", ran.out)
-    assert.matches("policy=hub topology=star +star +hub ", ran.out)
-    assert.matches("policy=push topology=line +line +push ", ran.out)
+    local ran = sh:run("./sim compare " .. SCRIPT .. " policy=hub,push topology=star,line" .. SHORT
+      .. " --seeds 1 --csv")
+    assert.matches("policy=hub topology=line,line,[^\n]*,batch,hub,line,", ran.out)
+    assert.matches("policy=hub topology=star,star,[^\n]*,hub,hub,star,", ran.out)
+    assert.matches("policy=push topology=line,line,[^\n]*,push,push,line,", ran.out)
     assert.matches("note: the policy push does not use window", ran.err)
   end)
 

@@ -72,8 +72,8 @@ describe("measures", function()
 
   it("of Raft have their maxima in compare, and what --limits names", function()
     local out = sh:run("./sim compare challenges/lin_kv.lua election=0.3,0.4 --node-count 3 "
-      .. "--time-limit 2 --seeds 1 --limits 'raft commit:p99<1000'").out
-    assert.matches("Raft's metrics\n.*raft commit, p99.*raft term, max\n[^\n]* 1\n", out)
+      .. "--time-limit 2 --seeds 1 --verbose --limits 'raft commit:p99<1000'").out
+    assert.matches("Figures\n.*raft term, max.*raft commit, p99.*Figures under faults", out)
   end)
 
   it("of Raft do not pass a new leader's whole log off as a lag", function()

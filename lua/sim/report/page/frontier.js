@@ -11,7 +11,8 @@
 // and `broken`: the faults that break it, as text.
 //
 // In a comparison, each condition is a group. A point has its `standing` there, as in
-// sim.compare.standings, its `remark`, and `why` it has failed. A point of several seeds has `errors`:
+// sim.compare.standings, its `remark`, `why` it has failed, and the names of the figures that have
+// `missed` their limits, which need not be on the axes. A point of several seeds has `errors`:
 // half the confidence interval of each figure. If `hasChoices` is false, the points are the conditions
 // of a single choice, so they have no frontier.
 hearsay.panel({
@@ -39,6 +40,8 @@ hearsay.panel({
       const isOwn = (p) => p.kind !== "published";
       const isAtlas = points.some((p) => p.broken !== undefined);
       const isGood = (p) => !isOwn(p) || (isAtlas ? p.verdict === "valid" : p.standing !== "failed");
+      const isOver = (p) => p.standing === "missed";
+      const missText = (p) => `misses the limit on ${p.missed.join(" and ")}`;
       const isBest = (p) => p.standing === "cheapest";
       const ms = (p, name) => p[name] === undefined ? ""
         : p.errors?.[name] ? withInterval(p[name], p.errors[name]) : milliseconds(p[name]);
@@ -48,7 +51,7 @@ hearsay.panel({
         p.median !== undefined && `median ${ms(p, "median")} ms`,
         p.most !== undefined && `max ${ms(p, "most")} ms`,
         p.all !== undefined && `all nodes within ${ms(p, "all")} ms`,
-        p.verdict, p.remark, p.why,
+        p.verdict, p.remark, isOver(p) && missText(p), p.why,
         p.faults && `under faults: ${ratio(p.faults.servers)} messages, ${p.faults.verdict}`,
         p.broken !== undefined && `broken by ${p.broken || "none of the faults tried"}`,
       ].filter(Boolean);
@@ -74,7 +77,8 @@ hearsay.panel({
       const figures = table(["solution", cost.name,
         ...axis === "all" ? ["delivery ms", "stable ms"] : ["median ms", "max ms"],
         isAtlas ? "broken by" : "remark"], cheapest.map((p, i) => [
-        [h("span", { class: `dot ${isGood(p) ? MARKS[p.kind] : "invalid"}`, "aria-hidden": "true" }),
+        [h("span", { class: `dot ${isOver(p) ? "over" : isGood(p) ? MARKS[p.kind] : "invalid"}`,
+          "aria-hidden": "true" }),
           h("span", { class: "rank", hidden: true }, `${i + 1} `), p.name,
           p.who && h("span", { class: "muted" }, ` (${p.who})`)],
         costText(p),
@@ -150,10 +154,12 @@ hearsay.panel({
           if (l[axis] === undefined && l.servers === undefined) continue;
           const a = l[axis] === undefined ? f.right : f.x(l[axis]);
           const b = l.servers === undefined ? f.top : f.y(l.servers);
+          // No point is so near to the axis. At the top, that place has the name of the axis.
+          const left = l.servers === undefined ? Math.max(f.left, a - 36) : f.left;
           f.back.append(s("path", { class: "limit", fill: "none",
             d: `M${f.left} ${b.toFixed(1)}H${a.toFixed(1)}V${f.bottom}` }),
-          s("text", { x: f.left + 3, y: b - 4 }, l.name)); // no point is so near to the axis
-          names.push([f.left, b - 15, f.left + 20, b]);
+          s("text", { x: left + 3, y: b - 4 }, l.name));
+          names.push([left, b - 15, left + 20, b]);
           edges.push([f.left, b, a, b], [a, b, a, f.bottom]);
         }
         for (const [list, kind] of [[others, "other"], [own, ""]]) {
@@ -168,13 +174,17 @@ hearsay.panel({
         const byKind = (a, b) => order.indexOf(a.kind) - order.indexOf(b.kind);
         marks = new Map([...shown].sort(byKind).map((p) => {
           const x = px(p), y = py(p), attributes = {
-            class: `point ${MARKS[p.kind]}${isGood(p) ? "" : " bad"}${isListed(p) ? "" : " faint"}`,
+            class: `point ${MARKS[p.kind]}${isGood(p) ? "" : " bad"}${isListed(p) ? "" : " faint"}`
+              + (isOver(p) ? " over" : ""),
             onpointermove: (e) => {
               choose(p);
               tip.show(e.clientX, e.clientY, lines(p));
             },
             onpointerleave: leave,
           };
+          if (isOver(p)) { // a triangle, so that colour is not the only sign
+            return [p, s("path", { d: `M${x} ${y - 6}L${x + 6} ${y + 5}H${x - 6}Z`, ...attributes })];
+          }
           return [p, p.kind === "variant"
             ? s("path", { d: `M${x} ${y - 6}L${x + 6} ${y}L${x} ${y + 6}L${x - 6} ${y}Z`,
               ...attributes })
@@ -231,7 +241,10 @@ hearsay.panel({
         const never = points.filter((p) => isOwn(p) && p[axis] === undefined);
         const key = (kind, text) => h("span", {}, h("span", { class: kind }), text);
         picture.replaceChildren(figure([h("b", { class: "unseen" }, title)], f.svg, { keys: [
-          shown.some((p) => isOwn(p) && isGood(p)) && key("dot this", isAtlas ? "Hearsay's solution" : "your runs"),
+          shown.some((p) => isOwn(p) && isGood(p) && !isOver(p))
+            && key("dot this", isAtlas ? "Hearsay's solution" : "your runs"),
+          shown.some(isOver) && key("dot over", "misses the limit on "
+            + [...new Set(shown.filter(isOver).flatMap((p) => p.missed))].join(" or ")),
           has("variant") && key("dot variant", "Hearsay's other variants"),
           has("published") && key("dot other", "public solutions"),
           !shown.every(isGood) && key("dot invalid",

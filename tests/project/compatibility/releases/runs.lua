@@ -105,7 +105,11 @@ local function read_parts(release, command)
   end
   release:expect(old.status == new.status, "%s --merge: exit status %d, and today %d\n%s", command,
     old.status, new.status, new.err)
-  return release:same(json.decode(old.out), json.decode(new.out), command .. " --merge")
+  local sum = json.decode(old.out)
+  for _, row in ipairs(command == "compare" and sum or {}) do -- these changed with format 3
+    row.format, row.topology, row.given_topology = nil, nil, row.given_topology or row.topology
+  end
+  return release:same(sum, json.decode(new.out), command .. " --merge")
 end
 
 function runs.read(release)

@@ -198,11 +198,11 @@ describe("what was tried", function()
     at.sh:write("rows.json", sim(line .. " --json").out)
     local merged = sim("compare --merge rows.json --limits messages=100")
     assert.same({ 1, 1 }, { sim(line).status, merged.status })
-    assert.matches("No row stays within the limits", merged.text)
+    assert.matches("valid and within the limits only without faults", merged.text)
   end)
 
   it("says why a row of compare is unknown", function()
-    assert.matches("unknown challenges/broadcast_3b.lua on .*: seed 1: %l",
+    assert.matches("Unknown: challenges/broadcast_3b.lua: seed 1: %l",
       sim("compare challenges/broadcast_3b.lua --rate 0 --time-limit 1").text)
   end)
 

@@ -118,7 +118,7 @@ describe("compare", function()
     local rows = json.decode(run("./sim compare challenges/broadcast_3e.lua --topology "
       .. "ring,tree4,star --limits messages=20 --seeds 1 --node-count 6 --time-limit 2 --json "
       .. "--strict").out)
-    assert.same({ "star", true, true, true },
-      { rows[1].topology, rows[1].is_tied, rows[2].is_tied, rows[3].is_tied })
+    assert.same({ "star", "tied", "tied", "tied" },
+      { rows[1].given_topology, rows[1].standing, rows[2].standing, rows[3].standing })
   end)
 end)

@@ -130,7 +130,7 @@ it("compare ends with the verdicts in a terminal, also with several seeds", func
     return pending("needs the program script of util-linux")
   end
   local out = sh:run("script -qec 'stty rows 24 cols 80; ./sim compare challenges/broadcast_3c.lua "
-    .. "--seeds 3 --time-limit 1 --wide --color never 2>/dev/null' /dev/null").out
+    .. "--seeds 3 --time-limit 1 --verbose --color never 2>/dev/null' /dev/null").out
   assert.matches("Means of 3 seeds under faults.* VALID ", out)
   assert.not_matches(" VALID .*Means of", out)
 end)

@@ -44,8 +44,6 @@ describe("the runs of a challenge", function()
     return sh:interrupt(sh.root .. "/sim " .. words, { cwd = sh.folder, after = 2 })
   end
 
-  local LIMITS = { VALID = "best", DOUBT = "has a defect", INVALID = "not valid" }
-
   for _, case in ipairs({
     { "never resends", "3b", star({ TRIES = "1" }), "VALID" },
     { "never resends", "3c", star({ TRIES = "1" }), "INVALID" },
@@ -62,7 +60,10 @@ describe("the runs of a challenge", function()
         return assert(json.decode(ran.out), ran.err)
       end
       assert.equal(mark, results("challenge").challenges[1]["verdict-record"].mark)
-      assert.equal(LIMITS[mark], results("compare --challenge")[1].limits)
+      local row = results("compare --challenge")[1]
+      assert.equal(mark == "VALID" and "within" or "failed", row.standing)
+      assert.equal(mark == "INVALID", row.valid == "INVALID"
+        or name ~= "3b" and row.fault_valid == "INVALID")
       local search = results("explore --no-shrink --challenge")
       assert.equal(mark ~= "VALID", (search.failures[1] or search.doubts[1]) ~= nil)
     end)
@@ -70,10 +71,10 @@ describe("the runs of a challenge", function()
 
   it("keep the figures under faults that do not count, also after a merge", function()
     sh:write("mine.lua", star({ TRIES = "1" }))
-    sh:write("part.json", sim("compare mine.lua --challenge 3b --json").out)
+    sh:write("part.json", sim("compare mine.lua --challenge 3b --seeds 1 --json").out)
     local row = json.decode(sim("compare --merge part.json --limits messages=99 --json").out)[1]
-    assert.same({ "INVALID", "best" }, { row.fault_valid, row.limits })
-    assert.equal(1, sim("compare mine.lua --challenge 3b --nemesis partition").status)
+    assert.same({ "INVALID", "within" }, { row.fault_valid, row.standing })
+    assert.equal(1, sim("compare mine.lua --challenge 3b --nemesis partition --seeds 1").status)
   end)
 
   it("fit their partitions to other nodes and times", function()

@@ -12,8 +12,8 @@ describe("./sim compare", function()
   local sh = shell.open(teardown)
 
   local function compare(arguments)
-    local ran = sh:run("./sim compare" .. (arguments:find("%-%-merge") and " " or OPTIONS)
-      .. arguments)
+    local ran = sh:run("./sim compare"
+      .. (arguments:find("%-%-merge") and " " or OPTIONS .. "--seeds 1 ") .. arguments)
     assert.equal("", ran.err)
     return ran.out, ran.status
   end
@@ -38,12 +38,12 @@ describe("./sim compare", function()
     assert.equal(0, status)
     local merge = "./sim compare --merge " .. sh:write("own.json", out) .. " --limits redundancy="
     assert.equal(0, sh:run(merge .. 5).status)
-    assert.matches("over: redundancy\n", sh:run(merge .. 2).out)
+    assert.matches("redundancy too high\n", sh:run(merge .. 2).out)
   end)
 
   it("warns once of an odd graph, and of an argument that a script ignores", function()
     local ran = sh:run("./sim compare challenges/broadcast_3c.lua challenges/broadcast_3a.lua "
-      .. "--time-limit 2 topology=" .. sh:write("two.lua", 'return { n0 = { "n1" } }'))
+      .. "--seeds 1 --time-limit 2 topology=" .. sh:write("two.lua", 'return { n0 = { "n1" } }'))
     assert.matches("^[^\n]*3a.lua does not read its arg[^\n]*\n[^\n]*one%-way[^\n]*\n$", ran.err)
   end)
 
@@ -54,21 +54,21 @@ describe("./sim compare", function()
     local rows, by_name = json.decode(text), {}
     assert.same({ 4, 1 }, { #rows, status })
     local csv = shell.lines((compare("--csv " .. arguments)))
-    local lines = shell.lines((compare(arguments .. "--page " .. quote(sh:path("page.html")))))
-    assert.equal("script,topology,messages/op,median ms,most ms,verdict,under faults: messages/op,"
-      .. "most ms,verdict", csv[1])
+    local screen = compare(arguments .. "--page " .. quote(sh:path("page.html")))
+    assert.matches("^script,topology,messages,median,max,verdict,fault_messages,fault_max,"
+      .. "fault_verdict,", csv[1])
     for i, row in ipairs(rows) do
-      assert.is_true(i == 1 or rows[i - 1].msgs_per_op <= row.msgs_per_op)
+      assert.is_true(i == 1 or rows[i - 1].figures["per-value"] <= row.figures["per-value"])
       assert.is_true(row.median <= row.most and row.fault_median <= row.fault_most)
-      by_name[row.script:match("3%l") .. " " .. row.topology] = row
-      local figures = ("%s %.3f %.0f %.0f %s %.3f %.0f %s"):format(row.topology, row.msgs_per_op,
-        row.median, row.most, row.valid, row.fault_msgs_per_op, row.fault_most, row.fault_valid)
-      local used = row.script:find("3d") and "star, not " or ""
-      assert.equal(row.script .. " " .. used .. figures, (lines[i + 1]:gsub(" +", " ")))
+      by_name[row.script:match("3%l") .. " " .. row.given_topology] = row
+      assert.equal(row.script:find("3d") and "star" or row.given_topology, row.topology)
       local script = row.script:find('"') and '"' .. row.script:gsub('"', '""') .. '"' or row.script
-      assert.equal(script .. "," .. figures:gsub(" ", ","), csv[i + 1])
+      local start = ("%s,%s,%.10g,%d,%d,%s,%.10g,%d,%s,"):format(script, row.topology,
+        row.msgs_per_op, row.median, row.most, row.valid, row.fault_msgs_per_op, row.fault_most,
+        row.fault_valid)
+      assert.equal(start, csv[i + 1]:sub(1, #start))
     end
-    assert.same({ "", "Delivery figures" }, { lines[6], lines[7] })
+    assert.matches("broadcast_3d.lua +star, not line ", screen)
     -- One floods, and loses what falls into a partition; the other sends it again.
     assert.same({ "valid", "INVALID", "valid" }, { by_name["3b line"].valid,
       by_name["3b line"].fault_valid, by_name["3d line"].fault_valid })
@@ -81,7 +81,7 @@ describe("./sim compare", function()
   it("has the figures of ./sim test, with the faults of --nemesis", function()
     local text, status = compare("--json challenges/broadcast_3d.lua --seed 4 --nemesis loss")
     local row = json.decode(text)[1]
-    assert.same({ 0, "grid" }, { status, row.topology })
+    assert.same({ 0, "star" }, { status, row.topology })
     for field, nemesis in pairs({ msgs_per_op = "", fault_msgs_per_op = "--nemesis loss" }) do
       local ran = sh:run(("./sim test --json --seed 4 challenges/broadcast_3d.lua %s %s --store %s")
         :format(nemesis, OPTIONS, quote(sh:path("store"))))
@@ -118,7 +118,7 @@ describe("./sim compare", function()
       local found = {}
       for _, row in ipairs(json.decode(text)) do
         assert.equal("challenges/broadcast_3b.lua", row.choice)
-        found[("%s %g"):format(row.topology, row.condition["--latency"])] =
+        found[("%s %g"):format(row.given_topology, row.condition["--latency"])] =
           row.standing .. " " .. row.fault_standing
       end
       return found

@@ -42,36 +42,30 @@ describe("./sim compare", function()
       rows_of((compare("--seeds 3 --threads 2 --json")))[""].stats)
 
     sh:write("a.json", (compare("--seeds 2 --json")))
-    sh:write("b.json", (compare("--seed 3 --json")))
+    sh:write("b.json", (compare("--seed 3 --seeds 1 --json")))
     local merged = sh:run(("./sim compare --json --merge %s %s"):format(sh:path("a.json"),
       sh:path("b.json")))
     assert.near(found.ci95, rows_of(merged.out)[""].stats.measures.told.count.ci95, 1e-6)
   end)
 
   it("shows intervals and measures in its tables and in CSV, and why a row is invalid", function()
-    local text = compare("share=0.5,1 --seeds 3")
+    local text = compare("share=0.5,1 --verbose")
     assert.matches("Means of 3 seeds, with 95%% confidence intervals\n.-share=0.5 +[%d.]+ ", text)
-    assert.matches("Metric: told\n", text)
-    assert.matches("INVALID [^\n]*share=0.5 on varies, given grid: without faults, in 3 of 3 "
-      .. "seeds; seed 1", text)
+    assert.matches(" told, count", text)
+    assert.matches("Failed: share=0.5: without faults, in 3 of 3 seeds; seed 1", text)
+    assert.equal(text, (compare("share=0.5,1 --wide")))
     local heading = shell.lines((compare("--seeds 2 --csv")))[1]
-    assert.matches("^script,topology,messages/op,median ms,most ms,verdict,", heading)
-    assert.matches(",messages%.mean,messages%.ci95,.*told", heading)
+    assert.matches(",told:count,.*,messages%.mean,messages%.ci95,.*,told:count%.ci95,", heading)
   end)
 
   it("takes the share that a value reaches as a limit, and a measure as the cost", function()
-    local text, ran = compare("share=0.2,0.9,1 --node-count 10 --seeds 2 --json "
+    local text, ran = compare("share=0.2,0.9,1 --node-count 10 --seeds 1 --json "
       .. "--limits reached=70% --cost told:count")
     local rows = rows_of(text)
-    assert.same({ "under: reached", "best", "within", 0 }, { rows["share=0.2"].limits,
-      rows["share=0.9"].limits, rows["share=1"].limits, ran.status })
+    assert.same({ { "reached" }, "missed", 0 },
+      { rows["share=0.2"].missed, rows["share=0.2"].standing, ran.status })
+    assert.same({ "cheapest", "within" }, { rows["share=0.9"].standing, rows["share=1"].standing })
     assert.equal("INVALID", rows["share=0.9"].valid)
-  end)
-
-  it("says when the best row is not clearly the cheapest", function()
-    assert.matches("not clearly cheaper than",
-      (compare("delay=0,0.01 --seeds 3 --limits max=9999")))
-    assert.not_matches("not clearly", (compare("--node-count 2,12 --seeds 5 --limits max=9999")))
   end)
 
   it("names a measure that no run has", function()
@@ -87,7 +81,7 @@ describe("./sim compare", function()
     assert.is_true(rows["--mix 50%:share=0"].stats.figures.reached.mean
       < rows["--mix 20%:share=0"].stats.figures.reached.mean)
     assert.equal(0, rows["--mix 50%:share=0"].stats.groups[2].figures.sent.max)
-    assert.matches("Effect of %-%-mix.*Groups\n", (compare(arguments)))
+    assert.matches("Effect of %-%-mix.*Groups\n", (compare(arguments .. "--verbose")))
   end)
 
   -- Runs compare on an echo node that runs `on_init` with the parameter `x`.
@@ -105,16 +99,16 @@ describe("./sim compare", function()
 
   it("pairs the seeds of two rows, also after a merge", function()
     local exact = "Effect of %-%-mix.-%+4 %S+ 0 %*"
-    assert.matches(exact, compare_echo(NOISY, "--mix 40%:x=10 --seeds 6"))
+    assert.matches(exact, compare_echo(NOISY, "--mix 40%:x=10 --seeds 6 --verbose"))
     sh:write("a.json", compare_echo(NOISY, "--mix 40%:x=10 --seeds 3 --json"))
     sh:write("b.json", compare_echo(NOISY, "--mix 40%:x=10 --seeds 3 --seed 4 --json"))
-    assert.matches(exact,
-      sh:run(("./sim compare --merge %s %s"):format(sh:path("a.json"), sh:path("b.json"))).out)
+    assert.matches(exact, sh:run(("./sim compare --verbose --merge %s %s")
+      :format(sh:path("a.json"), sh:path("b.json"))).out)
   end)
 
   it("calls a row clearly cheaper if it is so in each seed", function()
     local text = compare_echo(NOISY, "x=0,1 --seeds 4 --cost delay:max --limits delay=999")
-    assert.matches("The cheapest within the limits[^\n]*x=0\n$", text)
+    assert.matches(" x=0 is the cheapest within the limits.\n", text)
   end)
 
   it("leaves the seeds whose nodes did not start out of a measure", function()
@@ -127,7 +121,8 @@ describe("./sim compare", function()
 
   it("takes no rounding error for a difference, or for a broken limit", function()
     local tenths = 'for _ = 1, x + 2 do node.measure("period", 0.1) end'
-    assert.matches("Effect of %-%-mix.- 0 %S+ 0\n", compare_echo(tenths, "--mix 40%:x=3 --seeds 3"))
-    assert.not_matches("over", compare_echo(tenths, "x=0,1 --limits period=0.1"))
+    assert.matches("Effect of %-%-mix.- period[^\n]*\n[^\n]* 0 %S+ 0[ \n][^*]",
+      compare_echo(tenths, "--mix 40%:x=3 --verbose"))
+    assert.not_matches("too high", compare_echo(tenths, "x=0,1 --limits period=0.1"))
   end)
 end)

@@ -44,7 +44,8 @@ describe("./sim compare", function()
   local HUB = "challenges/broadcast_3e.lua --node-count 5 --rate 20 --time-limit 6 --latency 20 "
 
   local function compare(arguments)
-    local ran = sh:run("./sim compare " .. arguments)
+    local seeds = arguments:find("%-%-merge") and "" or "--seeds 1 "
+    local ran = sh:run("./sim compare " .. seeds .. arguments)
     assert.equal("", ran.err)
     return ran.out, ran.status
   end
@@ -52,7 +53,8 @@ describe("./sim compare", function()
   local function marks(text)
     local by_window = {}
     for _, row in ipairs(json.decode(text)) do
-      by_window[row.script:match("window=(%S+)")] = row.limits
+      by_window[row.script:match("window=(%S+)")] =
+        table.concat({ row.standing, table.unpack(row.missed) }, " ")
     end
     return by_window
   end
@@ -70,7 +72,7 @@ describe("./sim compare", function()
 
   it("marks the cheapest row within limits, also after a merge", function()
     local arguments = HUB .. "window=0.1,0.5,3 --limits max=1200 "
-    local expected = { ["0.1"] = "within", ["0.5"] = "best", ["3"] = "over: max" }
+    local expected = { ["0.1"] = "within", ["0.5"] = "cheapest", ["3"] = "missed max" }
     for seed = 1, 2 do
       local text, status = compare(arguments .. "--json --seed " .. seed)
       assert.same({ expected, 0 }, { marks(text), status })
@@ -78,19 +80,17 @@ describe("./sim compare", function()
     end
     local merge = ("--merge %s %s "):format(quote(sh:path("1.json")), quote(sh:path("2.json")))
     assert.same(expected, marks((compare(merge .. "--limits max=1200 --json"))))
-    assert.matches("within the limits, on all seeds: challenges/broadcast_3e.lua window=0.1\n",
+    assert.matches("window=0.1 is the cheapest within the limits.\n",
       compare(merge .. "--limits all=400"), 1, true)
     local text, status = compare(merge .. "--limits bytes=1")
-    assert.same({ 1, "No row stays within the limits.\n" }, { status, text:match("[^\n]*\n$") })
-    assert.matches(",limits,spread.graph,spread.half_median,",
-      compare(merge .. "--limits hops=9 --csv --wide"), 1, true)
+    assert.same({ 1, "No choice stays within the limits." }, { status, text:match("No [^\n]*") })
   end)
 
   it("takes the options and the limits of a challenge, and draws them", function()
     local page = sh:path("page.html")
     local text = compare("challenges/broadcast_3e.lua window=1,4 --challenge 3e --time-limit 5 "
       .. "--json --page " .. quote(page))
-    assert.same({ ["1"] = "best", ["4"] = "over: median max" }, marks(text))
+    assert.same({ ["1"] = "cheapest", ["4"] = "missed median max" }, marks(text))
     assert.matches('"25 nodes","star","100 operations/s for 5 s","100 ms latency"',
       shell.read(page), 1, true)
     assert.matches('"standing":"cheapest"', shell.read(page), 1, true)
@@ -108,6 +108,16 @@ describe("./sim compare", function()
         sh:run("./sim compare " .. script .. word).err)
     end
     assert.equal(0, select(2, compare(script .. "-- peers=a,b")))
+  end)
+
+  it("sweeps a number in a script that runs as a process", function()
+    local script = sh:write("mine.lua", [[
+      local node = require "hearsay"
+      node.parameters({ window = 1 }, ...)
+      node.on("echo", function(m) return { type = "echo_ok", echo = m.body.echo } end)]])
+    local ran = sh:run(("./sim compare %s window=0.2,0.4 --node-count 2 --time-limit 1 --seeds 1 "
+      .. "--no-sandbox --json"):format(script))
+    assert.same({ 0, 2 }, { ran.status, #(json.decode(ran.out) or {}) }, ran.err)
   end)
 
   it("refuses a limit that it does not know", function()

@@ -132,6 +132,7 @@ describe("./sim compare --faults", function()
 
   it("has them in the faulty column only, and no others", function()
     local line = "./sim compare --json challenges/broadcast_3b.lua --node-count 3 --time-limit 3 "
+      .. "--seeds 1 "
     local calm = json.decode(sh:run(line).out)[1]
     local row = json.decode(sh:run(line .. "--faults partition:n0@0-3").out)[1]
     assert.same({ "valid", calm.msgs_per_op, "INVALID" },

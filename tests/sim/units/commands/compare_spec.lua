@@ -2,6 +2,7 @@
 
 local comparison_table = require "sim.compare.comparison_table"
 local conclusion = require "sim.compare.conclusion"
+local estimates = require "sim.base.estimates"
 local figures = require "sim.compare.figures"
 local labels = require "sim.compare.labels"
 local limits = require "sim.compare.limits"
@@ -9,7 +10,6 @@ local lists = require "sim.base.lists"
 local migration = require "sim.store.part_migration"
 local output = require "sim.compare.output"
 local pages = require "sim.show.page"
-local piped = require "sim.compare.piped"
 local standings = require "sim.compare.standings"
 local terminal_table = require "sim.compare.terminal_table"
 
@@ -28,12 +28,13 @@ end
 local function compare(rows, bounds, names_faults)
   local goal = { cost = figures.named("messages"), bounds = bounds and limits.kind(bounds) or {},
     picks_winner = bounds ~= nil, names_faults = names_faults, needs_faults = names_faults }
-  return { rows = rows, goal = goal, valid = true, choices = labels.of_choices(rows),
-    header = { facts = {} }, groups = standings.rank(rows, goal, "kill:n0@1-2") }
+  local groups = standings.rank(rows, goal, "kill:n0@1-2")
+  return { rows = rows, goal = goal, valid = standings.validity(groups), groups = groups,
+    choices = labels.of_choices(rows), header = { facts = {} } }
 end
 
 local function verdict(...)
-  local mark, sentences = conclusion.winners(compare(...))
+  local mark, sentences = conclusion.of(compare(...))
   return mark .. " " .. table.concat(sentences, " ")
 end
 
@@ -42,17 +43,19 @@ local function lossy(choice, loss, messages, most)
     { setting = { ["--loss"] = loss } })
 end
 
-it("a pipe gets one line for each row, with fixed columns", function()
-  local rows = { row_of("./node a.lua", 1.5, 2000, { fault_valid = "INVALID", fault_most = 3 }),
-    row_of("b.lua", 10, 2, { topology = "tree4", valid = "unknown" }) }
-  -- luacheck: push ignore 631
-  assert.equal([[
-script        topology  messages/op  median ms  max ms  verdict  under faults: messages/op  max ms  verdict
-./node a.lua  grid            1.500          1    2000  valid                        1.500       3  INVALID
-b.lua         tree4          10.000          1       2  unknown                     10.000       2  valid
-]], piped.text(compare(rows), {}))
-  -- luacheck: pop
-end)
+-- Returns a row that has a figure of each seed, as in { messages = { 1, 2 }, max = { 9, 9 } }.
+local function seeded(script, by_name)
+  local stats = { seeds = #by_name.messages, figures = {}, measures = {} }
+  local by_seed = { seeds = {}, figures = by_name }
+  for name, values in pairs(by_name) do
+    for seed, value in ipairs(values) do
+      stats.figures[name] = estimates.add(stats.figures[name], estimates.of(value))
+      by_seed.seeds[seed] = seed
+    end
+  end
+  return row_of(script, stats.figures.messages.max, (stats.figures.max or { max = 9 }).max,
+    { stats = stats, by_seed = by_seed, median = (stats.figures.median or { max = 1 }).max })
+end
 
 it("a choice is named only by what varies", function()
   for expected, case in pairs({
@@ -98,23 +101,71 @@ it("a row of an earlier release gets its header from its options", function()
     header_of("--challenge 3c", "--nemesis partition"))
 end)
 
+it("a row of format 2 loses its old ranking, and the reply times among its latencies", function()
+  local function upgraded(shown)
+    local row = row_of("a.lua", 1, 200, { format = 2, options = {}, limits = "best", is_tied = true,
+      overlaps = {}, spread = { graph = "star", shown = shown },
+      stats = { seeds = 1, figures = { max = estimates.of(200) }, measures = {} } })
+    return output.encode(row, compare({ row }).goal)
+  end
+  local data = upgraded(1)
+  assert.same({ 3, "star", "grid", 200, 200 },
+    { data.format, data.topology, data.given_topology, data.most, data.figures.max })
+  assert.same({}, { data.limits, data.is_tied, data.overlaps })
+  data = upgraded(0)
+  assert.same({}, { data.median, data.most, data.figures.max, data.stats.figures.max })
+end)
+
 describe("the winner", function()
   it("is the quickest of the rows of equal cost", function()
     local rows = lists.map({ { "line", 7, 266, 686 }, { "ring", 7, 0, 400 }, { "star", 7, 0, 199 },
       { "total", 9, 0, 100 } }, function(case)
       return row_of("a.lua", case[2], case[4], { topology = case[1], median = case[3] })
     end)
-    local compared = compare(rows, "max=999")
-    local all = limits.sorted_rows(rows, compared.goal)
-    assert.same({ "star", "ring", "line", "total" },
-      lists.map(all, function(row) return row.topology end))
-    assert.equal("star", limits.mark(all, compared.goal).topology)
-    assert.equal("star", compared.groups[1].cheapest[1].row.topology)
+    assert.same({ "star cheapest", "ring within", "line within", "total within" },
+      lists.map(compare(rows, "max=999").groups[1].lines, function(line)
+        return line.row.topology .. " " .. line.standing
+      end))
+  end)
+
+  local CLOSE = "VALID a and b are the cheapest within the limits, but too close to tell apart."
+  local CLEAR = "VALID a is the cheapest within the limits."
+
+  it("must be ahead by more than the noise of the seeds", function()
+    local function against(values)
+      return verdict({ seeded("a", { messages = { 30, 36, 33 } }),
+        seeded("b", { messages = values }) }, "max=100")
+    end
+    assert.equal(CLOSE, against({ 37, 34, 33 }))
+    assert.equal(CLEAR, against({ 31, 37, 34.1 }))
+  end)
+
+  it("must have a lower figure in the table, even with one seed", function()
+    assert.equal(CLOSE, verdict({ row_of("a", 36.79, 9), row_of("b", 36.81, 9) }, "max=100"))
+    assert.equal(CLEAR, verdict({ row_of("a", 36.7, 9), row_of("b", 36.8, 9) }, "max=100"))
+  end)
+
+  it("must be clearly quicker, if every seed has the same cost", function()
+    local function against(medians, maxima)
+      return verdict({
+        seeded("a", { messages = { 7, 8, 9 }, median = { 0, 5, 0 }, max = { 20, 30, 25 } }),
+        seeded("b", { messages = { 7, 8, 9 }, median = medians, max = maxima }) }, "max=100")
+    end
+    assert.equal(CLOSE, against({ 9, 0, 0 }, { 35, 25, 20 }))
+    assert.equal(CLEAR, against({ 9, 0, 0 }, { 80, 91, 85 }))
+    assert.equal(CLEAR, against({ 10, 15, 11 }, { 15, 25, 20 }))
+    assert.matches("a and b tie", against({ 0, 5, 0 }, { 20, 30, 25 }))
+  end)
+
+  it("is unknown, and not missing, if the runs of a condition could not be judged", function()
+    local unknown = row_of("a", 0, 0, { valid = "unknown", is_empty = true })
+    assert.equal("UNKNOWN No row could be judged.", verdict({ unknown }, "max=100"))
+    assert.matches("^INVALID", verdict({ row_of("a", 1, 900, { valid = "unknown" }) }, "max=100"))
   end)
 
   it("is chosen for each condition, in the order of their values", function()
-    assert.equal("DOUBT With 20% loss, no choice stays within the limits. With 5% loss, k=1 is the "
-      .. "cheapest within the limits. With 10% loss, it is k=2.",
+    assert.equal("INVALID With 20% loss, no choice stays within the limits. With 5% loss, k=1 is "
+      .. "the cheapest within the limits. With 10% loss, it is k=2.",
       verdict({ lossy("k=1", 20, 1, 900), lossy("k=2", 20, 2, 900), lossy("k=1", 10, 1, 900),
         lossy("k=2", 10, 2, 9), lossy("k=1", 5, 1, 9), lossy("k=2", 5, 2, 9) }, "max=100"))
   end)
@@ -159,12 +210,12 @@ describe("the winner", function()
     local rows = { reaching("a.lua", 1, 0.5), reaching("b.lua", 2, 1) }
     local goal = compare(rows, "reached=90%").goal
     goal.needs_faults = true
-    assert.equal("b.lua", standings.rank(rows, goal, "")[1].cheapest[1].row.script)
+    assert.equal("b.lua", standings.rank(rows, goal, "")[1].leaders[1].row.script)
   end)
 
   it("does not exist if there is only one choice", function()
     local rows = { lossy("k=1", 0, 1, 9), lossy("k=1", 5, 2, 900) }
-    assert.equal("DOUBT It is valid and within the limits only without loss.",
+    assert.equal("INVALID It is valid and within the limits only without loss.",
       verdict(rows, "max=100"))
     assert.same({ "within", "missed" }, { rows[1].plain.standing, rows[2].plain.standing })
   end)
@@ -241,10 +292,4 @@ it("neither a win nor a warning hides a failure in partitions", function()
   assert.same({ "WARNING, fails in partitions", "WARNING" }, remarks({ defect = "late" }, "max=99"))
   assert.same({ "UNKNOWN, INVALID in partitions", "INVALID*" }, remarks({ valid = "unknown" }))
   assert.same({ "INVALID", "INVALID" }, remarks({ valid = "INVALID" }))
-end)
-
-it("rows that differ only in their successful operations still tie in a pipe", function()
-  local rows = { row_of("a.lua", 1, 9, { ok_fraction = 1 }),
-    row_of("b.lua", 1, 9, { ok_fraction = 0.5 }) }
-  assert.is_true(limits.mark(rows, compare(rows, "max=100").goal).is_tied)
 end)
