@@ -15,6 +15,7 @@ local system = require "sim.base.system"
 local OPTIONS = { "workload", "node-count", "nodes", "concurrency", "time-limit", "rate", "latency",
   "latency-dist", "topology", "nemesis", "nemesis-interval", "availability", "consistency-models",
   "key-count", "max-txn-length", "max-writes-per-key" }
+local TOPOLOGIES = { "grid", "line", "total", "tree", "tree2", "tree3", "tree4" }
 local DEFAULT_NODES = "n1,n2,n3,n4,n5"
 local NODE_ABOVE = "${0%/*}/../node" -- how the preamble of our solutions finds ./node
 
@@ -48,6 +49,29 @@ local function has_maelstroms_options(opts)
     end
   end
   return not graph.is_file(opts.topology)
+end
+
+-- Returns a sentence for each value of an option that only the simulator takes.
+---@param opts sim.Description
+---@return string[]
+local function refused_values(opts)
+  local sentences = {}
+  local function check(name, is_taken, why)
+    if opts.given[name] and not is_taken then
+      table.insert(sentences, ("Maelstrom cannot run --%s %s: %s."):format(name,
+        format.clean(tostring(opts.given[name])), why))
+    end
+  end
+  for _, name in ipairs({ "time-limit", "latency" }) do
+    check(name, tostring(opts.given[name]):find("^%d+$"), "it takes only whole numbers")
+  end
+  check("topology", lists.contains(TOPOLOGIES, opts.topology),
+    "it has only " .. format.join(TOPOLOGIES, " and "))
+  check("latency-dist", opts.latency_dist ~= "exact", "it has no such distribution")
+  check("latency-dist", opts.latency > 0 or opts.latency_dist == "constant"
+    or opts.latency_dist == "exact", "it crashes unless --latency is above 0")
+  check("consistency-models", not opts.consistency_models[2], "it reads the list as one name")
+  return sentences
 end
 
 -- Why Maelstrom could not start the script. Returns nil if it could.
@@ -134,8 +158,8 @@ local function need_for_graph(line)
 end
 
 --- Returns advice on running this test under Maelstrom, or nil if none is needed. A test with an
---- option that Maelstrom lacks gets no advice. Unless the user gave --bin, the advice covers only
---- the choice of nodes.
+--- option that Maelstrom lacks gets no advice, and one with a value that Maelstrom refuses gets no
+--- command. Unless the user gave --bin, the advice covers only the choice of nodes.
 ---@param line sim.CommandLine a command line that runs a Lua script
 ---@param workload string the workload that the run used
 ---@return sim.MaelstromAdvice?
@@ -145,6 +169,10 @@ function maelstrom_start.advice(line, workload)
     return nil
   elseif not line.has_bin_option then
     return needs[1] and { note = ("Maelstrom needs %s."):format(needs[1]) }
+  end
+  local refused = refused_values(opts)
+  if refused[1] then
+    return { note = table.concat(refused, " ") }
   end
   local texts = setmetatable({ workload = workload }, { __index = opts.given })
   if workload ~= "lin-kv" and not opts.given.workload then
