@@ -9,7 +9,7 @@ body:
   - type: input
     attributes:
       label: The command that repeats it
-      description: Each run ends with it, under "Run it again". It has the seed.
+      description: Add --verbose to your test, and copy the command under "Run it again". It has the seed.
       placeholder: ./sim test mine.lua --node-count 5 --nemesis partition --seed 7
     validations:
       required: true

@@ -32,16 +32,17 @@ function terminal.has_color(descriptor, when)
 end
 
 --- How to print on standard output.
--- @tparam table opts `color`, see terminal.has_color; `json`, for which there are no colours
+-- @tparam table opts `color`, see terminal.has_color; `json`, for which there are no colours;
+--   `verbose`
 -- @treturn table `color`; `ascii`, whether the locale has no UTF-8; `width` in columns, or nil;
---   `is_terminal`, also for a terminal that has no width
+--   `is_verbose`, whether to print all details
 function terminal.style(opts)
   local locale = set("LC_ALL") or set("LC_CTYPE") or set("LANG") or ""
   return {
     color = not opts.json and terminal.has_color(1, opts.color),
     ascii = not locale:upper():find("UTF%-?8"),
     width = terminal.columns(1),
-    is_terminal = screen.is_terminal(1),
+    is_verbose = opts.verbose,
   }
 end
 

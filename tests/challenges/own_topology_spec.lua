@@ -55,7 +55,8 @@ describe("the topology of a script", function()
     assert.equal("line", bench.valid(path .. " topology=line", SMALL).results.spread.graph.name)
     assert.matches("no path leads from n0 to n1, n2", bench.verdict(bench.run(
       edited("function() return {} end"), SMALL)) .. sh:run("./sim test --node-count 3 --no-report "
-      .. "--store " .. sh:path("store") .. " " .. sh:path("edited.lua")).out:gsub("%s+", " "))
+      .. "--verbose --store " .. sh:path("store") .. " " .. sh:path("edited.lua")).out
+        :gsub("%s+", " "))
   end)
 
   it("is a file, in the simulator and outside it", function()
@@ -94,17 +95,18 @@ describe("the topology of a script", function()
   it("is not held to the limits of --challenge under faults", function()
     local ran = sh:run(("./sim test --challenge 3e %s --faults partition@0-4 --time-limit 5 "
       .. "--no-report --store %s"):format(SCRIPT, sh:path("store")))
-    assert.matches("\n 3e's limits do not apply to a run with faults\n", ran.out)
+    assert.matches("\n +3e's limits do not apply to a run with faults\n", ran.out)
   end)
 
   it("is held to the limits of --challenge by test and watch", function()
     local ran = sh:run(("./sim test --challenge 3e %s topology=line --time-limit 6 --no-report "
       .. "--store %s"):format(SCRIPT, sh:path("store")))
-    assert.matches("25 nodes.*✘ INVALID +too slow for challenge 3e: median", ran.out)
+    assert.matches("25 nodes.*median [^\n]*too slow\n.*✘ INVALID +too slow for challenge 3e",
+      ran.out)
     assert.equal(1, ran.status)
     local opts = require("sim.options.parser").parse({ SCRIPT, "--challenge", "3e", "--time-limit",
       "2" }, require("sim.commands").find("watch"))
-    assert.matches("\n within the limits of 3e\n", changes.render(nil, watch.run(opts)))
+    assert.matches("\n +within the limits of 3e\n", changes.render(nil, watch.run(opts)))
   end)
 end)
 

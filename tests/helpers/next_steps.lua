@@ -14,11 +14,13 @@ local SEEDS = { challenge = 1, explore = 2 }
 
 local next_steps = {}
 
---- The commands in an output: each begins a line. Two spaces divide it from its description.
+--- The commands in an output: each begins a line or follows its heading. Two spaces divide it from
+--- its description.
 function next_steps.find(output)
   local commands = {}
   for _, line in ipairs(shell.lines((output:gsub(" \\\n +", " ")))) do
-    local command = line:match("^ +(hearsay %l.*)") or line:match("^ +(%./sim %l.*)")
+    local text = line:match("^ ?%u[^:]*: ( %S.*)") or line
+    local command = text:match("^ +(hearsay %l.*)") or text:match("^ +(%./sim %l.*)")
     commands[#commands + 1] = command and command:gsub("  +%l.*", "")
   end
   return commands

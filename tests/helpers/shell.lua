@@ -30,7 +30,17 @@ function shell.lines(text)
   return lines
 end
 
---- The command that a screen of `test` has for repeating its run, in one line.
+--- A screen in one line, with single spaces, so that a pattern need not know where it is wrapped.
+function shell.flat(screen)
+  return (screen:gsub(" \\\n", " "):gsub("%s+", " "))
+end
+
+--- The last command that a screen suggests, in one line.
+function shell.next_command(screen)
+  return (screen:gsub(" \\\n +", " "):match(".*  (%S*sim %l+ [^\n]*)"))
+end
+
+--- The command that a screen of `test --verbose` has for repeating its run, in one line.
 function shell.again(screen)
   return (screen:gsub(" \\\n +", " "):match("Run it again\n +([^\n]*)"))
 end

@@ -61,7 +61,7 @@ local rows = {
 local function read(name)
   local file = io.open(folder .. "/" .. name)
   local text = file and file:read("a") or ""
-  return text, text:match("between servers +(%S+)")
+  return text, text:match("messages per operation +(%S+)")
 end
 
 -- The shell commands that run a row: five hosts, the bench twice, and for a script a run in virtual

@@ -106,7 +106,11 @@ describe("./node --trace", function()
       local log = sh:read("store/latest/node-logs/n1.log")
       assert.matches("n1 <%- c%d+ +echo +#%d+ +{\"echo\":\"Please echo %d+\"}\n", log)
       assert.matches("n1 %-> c%d+ +echo_ok +re %d+ +{\"echo\":\"Please echo %d+\"}\n", log)
-      assert.equal(sh:run(command:format("")).out, sh:run(command:format("--trace")).out)
+      local function results(option)
+        sh:run(command:format(option))
+        return sh:read("store/latest/results.json")
+      end
+      assert.equal(results(""), results("--trace"))
     end)
 
   it("refuses what it does not know", function()

@@ -23,8 +23,7 @@ local HEAD, TAIL = 10, 2 -- how many of its first and last lines a long problem 
 local REMARKS = { DOUBT = " (passed, with warnings)", UNKNOWN = " (cannot judge)" } -- by mark
 
 local CREDIT = "Best public solution, measured under Maelstrom: %s"
-local PLAIN_TABLE = { label = 28, cells = { 11, 11, 11, 13 } } -- the widths of the columns
-local TERMINAL_TABLE = { label = 22, cells = { 13, 11, 12, 14 } }
+local NAME, CELLS = 22, { 13, 11, 12, 14 } -- the widths of the columns of the limits
 
 local show = {}
 
@@ -75,22 +74,19 @@ local function summary(result)
   return parts
 end
 
--- Adds a table that compares a run's figures with the challenge's limits. If the output is not a
--- terminal, the rows keep their long labels, because users' scripts parse them.
+-- Adds a table that compares a run's figures with the challenge's limits.
 ---@param page sim.ScreenPage
 ---@param result sim.Grade
 local function add_limits(page, result)
   local figures, author = figures_of.judged(result.shown.figures, result.task)
-  local ours, form = {}, page.is_terminal and TERMINAL_TABLE or PLAIN_TABLE
+  local ours = {}
   for _, figure in ipairs((figures_of.judged(result.ours, result.task))) do
     ours[figure.key] = figure.text
   end
   local columns = {}
   local function add_column(headings, text_of)
-    table.insert(columns, { headings = headings, width = form.cells[#columns + 1],
-      cell = function(figure)
-        return text_of(figure) .. (page.is_terminal and figure.unit or "")
-      end })
+    table.insert(columns, { headings = headings, width = CELLS[#columns + 1],
+      cell = function(figure) return text_of(figure) .. figure.unit end })
   end
   add_column({ "this run" }, function(figure)
     return (figure.remark and page.signs.INVALID .. " " or "") .. figure.text
@@ -100,8 +96,7 @@ local function add_limits(page, result)
   add_column({ "best public", "solution" }, function(figure) return figure.published end)
   key_figures.add_table(page, lists.filter(figures, function(figure) return figure.limit end), {
     title = #result.attempts > 1 and ("seed %d"):format(result.shown.seed) or "",
-    name = function(figure) return page.is_terminal and figure.name or figure.label end,
-    name_width = form.label, columns = columns })
+    name = function(figure) return figure.name end, name_width = NAME, columns = columns })
   page:paragraph(CREDIT:format(challenges.links[author]))
 end
 
@@ -166,15 +161,16 @@ end
 ---@return sim.AccountItem[]
 local function items_of_failure(result)
   local shown = assert(result.shown)
-  local account = shown.account
-  local items = accounts.focused(account).items
+  local account = accounts.with_rerun(shown.account, shown.command)
+  local items = account.items
   local has_cause = lists.find(items, function(item) return item.role == "cause" end)
   if shown.has_printed and not has_cause then
     table.insert(items,
       { topic = "output", rows = {}, step = next_step.show_output(shown.words) })
   end
   -- The next step is to shrink, which can take minutes for a program.
-  if not result.opts.engine.is_script and account.next_kind ~= "report" then
+  if not result.opts.engine.is_script and account.next_kind ~= "report"
+    and not accounts.find(account, "remedy") then
     table.insert(items, { topic = "condition", rows = {},
       step = next_step.recorded("Run it again", shown.command) })
   end
@@ -208,31 +204,26 @@ end
 ---@param is_alone boolean?
 local function add_details(page, result, is_alone)
   local figures = page:lines_of(function(part) add_figures(part, result) end)
-  local head = page:lines_of(function(part) add_totals(part, result) end)
-  local tried_lines = page:lines_of(function(part)
-    for _, line in ipairs(result.is_passed and tried.lines(result.tried) or {}) do
-      part:paragraph(line)
-    end
-  end)
-  results.add(page, account_of(result, is_alone), { head = head, is_one_of_several = true,
-    form = page.is_terminal and "marked" or "bare",
-    figures = lists.append(lists.append({}, figures), tried_lines), reserved = FRAME,
-    needs_figures = result.is_passed, omits_verdict = result.is_passed,
-    shows_limits = figures[1] ~= nil })
+  add_totals(page, result)
+  lists.append(page.lines, figures)
+  for _, line in ipairs(result.is_passed and tried.lines(result.tried) or {}) do
+    page:paragraph(line)
+  end
+  results.add(page, account_of(result, is_alone), { is_one_of_several = true, reserved = FRAME,
+    omits_verdict = result.is_passed, shows_limits = figures[1] ~= nil })
 end
 
--- Returns a line that begins with the mark and the name of a challenge. A terminal wraps it.
+-- Returns a line that begins with the mark and the name of a challenge.
 ---@param style table see cli.terminal
 ---@param task table
 ---@param mark sim.Mark? nil for a result that is still provisional
 ---@param text string
----@param how {max_rows: integer?, pipe_width: integer?}? by default, a pipe gets a single line
+---@param max_rows integer? the number of lines after which the text is cut
 ---@return string
-local function marked(style, task, mark, text, how)
-  how = how or {}
-  local page = pages.new(style, { margin = 0, pipe_width = how.pipe_width or pages.UNBOUNDED })
+local function marked(style, task, mark, text, max_rows)
+  local page = pages.new(style, { margin = 0 })
   page:paragraph(text, { lead = (" %s %-2s "):format(mark and page.signs[mark] or ".", task.name),
-    lead_color = mark or "dim", indent = INDENT, max_rows = how.max_rows })
+    lead_color = mark or "dim", indent = INDENT, max_rows = max_rows })
   return page:text()
 end
 
@@ -262,12 +253,12 @@ end
 ---@return string
 function show.row(result, style, is_one_line)
   local cause, kind = result.verdict.headline, result.verdict.kind
-  if style.is_terminal and kind == "doubt" and not is_one_line then
+  if kind == "doubt" and not is_one_line then
     -- the whole warning is just above this row, but the line that says "passed" has scrolled away
     cause, is_one_line = "Passed, with warnings: " .. cause, true
   end
   return marked(style, result.task, result.verdict.mark, cause,
-    { pipe_width = pages.WIDTH, max_rows = is_one_line and kind ~= "over the limits" and 1 or nil })
+    is_one_line and kind ~= "over the limits" and 1 or nil)
 end
 
 --- Returns the line that announces a provisional pass, while further runs may still fail.
@@ -317,7 +308,7 @@ end
 ---@param result sim.Grade a grade without a problem
 ---@return string
 local function plain_details(result)
-  local page = pages.new({}, { margin = 0 })
+  local page = pages.new({ is_verbose = true }, { margin = 0 })
   add_details(page, result)
   return table.concat(page.lines, "\n")
 end

@@ -37,7 +37,7 @@ function search.suite(totals, program, verdict, caveat)
       details = table.concat(lines, "\n") }
   end
   cases[1].caveat = caveat
-  local page = pages.plain({})
+  local page = pages.new({}, { margin = 0 })
   page:paragraph(caveat and "Note: " .. caveat or "")
   if totals.checklist[1] then
     checklist.add(page, totals.checklist)

@@ -77,6 +77,7 @@ local challenge = {
     { name = "native", help = "Build source code for this machine, and run it in virtual time" },
     { name = "wasm", help = "Build source code for WebAssembly" },
     ci.junit, ci.markdown, open_option.option,
+    { name = "verbose", help = "Print all findings" },
     { name = "json", help = "Print the results as JSON and nothing else" },
   },
   status = "0 passed, 1 not passed, 2 interrupted or cannot judge, 254 bad options, "

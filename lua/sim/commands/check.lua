@@ -2,6 +2,7 @@
 -- @module sim.commands.check
 
 local accounts = require "sim.show.account"
+local clone = require "sim.program.clone"
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
 local header = require "sim.show.header"
@@ -47,6 +48,8 @@ local check = {
       shown = "those of the run, or strict-serializable", help = "Consistency of transactions" },
     { name = "no-strict", help = "Only warn of bugs that Maelstrom's checker overlooks" },
     { name = "strict", help = "Let those bugs make valid? false, as explore does" },
+    { name = "verbose", help = "Print all findings, with all their examples" },
+    { name = "json", help = "Print the results as JSON and nothing else" },
   },
   status = "0 valid, 1 invalid, 2 unknown (no verdict), 254 bad options, 255 could not read it",
 }
@@ -67,6 +70,7 @@ local function agrees(stored, judged)
 end
 
 local function compare(stored, judged)
+  stored[verdicts.KEY] = nil -- its wording is not part of the result
   if stored["valid?"] ~= judged["valid?"] then
     return "differs: it has " .. (marks.word(stored["valid?"]) or "no verdict")
   elseif judged.defects and not stored.defects then
@@ -95,6 +99,20 @@ local function open(opts)
   return run
 end
 
+-- `comparison` says how results.json compares with the new results; nil without that file.
+local function render(run, comparison, opts)
+  local page = pages.new(terminal.style(opts))
+  if run.script then
+    header.add_title(page,
+      { workload = run.workload, program = run.script, remark = "checked again" })
+    page:rule()
+  end
+  result.add(page, accounts.with_rerun(accounts.of(run), run.command),
+    { store = run.store, reserved = 1 })
+  page:paragraph(comparison and "results.json " .. comparison or "")
+  return page:text()
+end
+
 function check.main(opts)
   local folder = opts.operand or "store/latest"
   failure.need(opts.operand or system.exists(folder), maelstrom_mistake.no_run(folder))
@@ -117,26 +135,17 @@ function check.main(opts)
   local before = run.results
   run.logged_problems = logged
   run.results, run.details = results.build(run)
-  local account, page = accounts.of(run), pages.plain(terminal.style(opts))
-  local head = page:lines_of(function(part)
-    if page.is_terminal and run.script then
-      header.add_title(part,
-        { workload = run.workload, program = run.script, remark = "checked again" })
-      part:rule()
-    end
-  end)
-  local has_more = page.is_terminal and lists.find(accounts.rows(account), function(row)
-    return row.depth == "all"
-  end)
-  result.add(page, account, { omitted = has_more and "more examples" or nil,
-    form = result.form(page, "unsigned"), head = head, store = run.store,
-    depth = not page.is_terminal and "all" or nil, reserved = 1 })
-  if before then
-    before[verdicts.KEY] = nil -- its wording is not part of the result
-    page:paragraph("results.json " .. compare(before, keys.results(run)))
+  run.command = run.store and results.command(run, run.opts, run.decision)
+  local comparison = before and compare(before, keys.results(run))
+  if opts.json then
+    clone.print_note()
+    local printed = keys.printed(run)
+    printed["stored-results"] = comparison
+    io.stdout:write(results.encode(printed), "\n")
+  else
+    io.stdout:write(render(run, comparison, opts))
   end
-  io.stdout:write(page:text())
-  return marks.status(account.valid)
+  return marks.status(run.decision.valid)
 end
 
 return check

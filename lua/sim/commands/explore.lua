@@ -89,6 +89,8 @@ local explore = {
     { name = "no-shrink", key = "shrinks", default = true, is_neutral = true,
       help = "Print the first failure without shrinking it" },
     shrunk.option,
+    { name = "verbose", is_neutral = true,
+      help = "Print all findings, the counts of the search, and its table of faults" },
     { name = "json", is_neutral = true, help = "Print the results as JSON and nothing else" },
     ci.junit, ci.markdown, open_option.option,
     { name = "merge", is_neutral = true, help = "Combine the --json files of several machines" },
@@ -103,7 +105,8 @@ function explore.presets(opts)
 end
 
 -- The options that --merge uses. It has a note of its own about a program, and about --open.
-local FOR_MERGE = { "merge", "json", "junit", "markdown", "color", "all-messages", "bin", "open" }
+local FOR_MERGE = { "merge", "json", "junit", "markdown", "color", "all-messages", "bin", "open",
+  "verbose" }
 
 function explore.why_unused(opts, name)
   if opts.merge and not lists.contains(FOR_MERGE, name) then

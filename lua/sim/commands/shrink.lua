@@ -4,6 +4,8 @@
 
 local accounts = require "sim.show.account"
 local challenges = require "sim.options.challenges"
+local clone = require "sim.program.clone"
+local copy_of = require "sim.base.copy"
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
 local follow_up = require "sim.run.follow_up"
@@ -20,6 +22,7 @@ local runner = require "sim.run.runner"
 local shrinker = require "sim.shrink"
 local shrunk = require "sim.show.shrunk"
 local terminal = require "cli.terminal"
+local verdicts = require "sim.show.verdict"
 
 local FAILS = 1
 
@@ -42,11 +45,21 @@ local shrink = {
     { name = "challenge", takes = "NAME", shown = "none", values = challenges.option.values,
       help = "Take the options of a challenge, such as 3c" },
     shrunk.option, open_option.option,
+    { name = "verbose", is_neutral = true, help = "Print all findings" },
+    { name = "json", is_neutral = true, help = "Print the results as JSON and nothing else" },
   },
   takes_run = true, takes_recorded = true, in_virtual_time = true,
   status = "0 the run does not fail, 1 it fails, 2 interrupted or cannot judge, "
     .. "254 bad options, 255 could not run",
 }
+
+-- Prints `data` for --json, and otherwise the text of the screen.
+local function print_result(opts, data, text)
+  if opts.json then
+    clone.print_note()
+  end
+  io.stdout:write(opts.json and results.encode(data) .. "\n" or text)
+end
 
 -- A run may pass only because its faults were idle, or because it had too little to judge.
 -- Returns the exit status.
@@ -54,13 +67,14 @@ local function print_verdict(opts)
   local run = failure.need(runner.run(opts.run, { tells_late = true }))
   local _ <close> = run.world
   run = results.for_challenge(follow_up.of(run), opts.challenge)
-  local account, page = accounts.of(run), pages.plain(terminal.style(opts))
+  local account, page = accounts.of(run), pages.new(terminal.style(opts))
   page:paragraph(accounts.misses_limits(account) and "A missed limit cannot be shrunk."
     or account.valid == false and "This run has too little evidence to shrink."
     or "This run does not fail: there is nothing to shrink.")
-  result.add(page, account, { form = result.form(page, "signed"), depth = "essential",
-    step = next_step.of("report", run.opts, { challenge = opts.challenge }) })
-  io.stdout:write(page:text())
+  result.add(page, account,
+    { step = next_step.of("report", run.opts, { challenge = opts.challenge }) })
+  print_result(opts, { command = run.command, verdict = verdicts.line(account),
+    [verdicts.KEY] = verdicts.plain(verdicts.of(run)) }, page:text())
   return account.valid == false and FAILS or 0
 end
 
@@ -77,9 +91,10 @@ function shrink.main(opts)
     open_option.after(opts)
     return status
   end
-  io.stdout:write(shrunk.render(found, terminal.style(opts), { shows_all = opts.all_messages,
-    title = { workload = workload, program = description.title(opts.run),
-      remark = ("seed %d"):format(opts.run.seed) } }))
+  local title = { workload = workload, program = description.title(opts.run),
+    remark = ("seed %d"):format(opts.run.seed) }
+  print_result(opts, copy_of(found, { account = false }),
+    shrunk.render(found, terminal.style(opts), { shows_all = opts.all_messages, title = title }))
   last_run.remember({ by = "shrink", command = found.command }, opts.run)
   open_option.after(opts)
   return FAILS

@@ -20,7 +20,6 @@ local machine = require "hearsay.machine"
 local maelstrom_start = require "sim.options.maelstrom_start"
 local marks = require "sim.verdict.marks"
 local next_step = require "sim.show.next_step"
-local one_screen = require "sim.show.one_screen"
 local option_table = require "sim.options.table"
 local pages = require "sim.show.page"
 local profile = require "sim.show.profile"
@@ -50,7 +49,7 @@ local test = {
       .. "processes, in real time.",
     "It takes Maelstrom's options. Without -w it infers the workload from the program; "
       .. program.sim .. " help switching lists the other differences.",
-    "In a terminal, the result fits on one screen. Redirected output has all tables.",
+    "The result fits on one screen. --verbose adds the details, and programs read --json.",
     "Each run saves its files in store/WORKLOAD/TIME; " .. program.sim
       .. " help format describes them.",
   },
@@ -72,7 +71,7 @@ local test = {
     challenges.option,
     { name = "test-count", takes = "N", parse = kinds.integer(1, 1000000), default = 1,
       help = "Number of runs, with seeds from --seed up" },
-    { name = "verbose", help = "Print all tables, and where the time and the messages went" },
+    { name = "verbose", help = "Print all findings and tables, and where time and messages went" },
     { name = "json", help = "Print the results as JSON and nothing else" },
     { name = "store", takes = "DIR",
       default = "store", help = "Folder for results, history and logs" },
@@ -133,21 +132,17 @@ local function for_maelstrom(run, opts)
     and maelstrom_start.advice(opts, run.workload) or nil
 end
 
--- A terminal gets one screen, unless the user asks for all. Scripts read the other form.
 local function render(run, opts)
-  local style = terminal.style(opts)
-  ---@type sim.ScreenExtras
-  local more = { challenge = opts.challenge, for_maelstrom = for_maelstrom(run, opts),
-    is_verbose = opts.verbose,
+  local text = screen.render(run, terminal.style(opts), { challenge = opts.challenge,
+    for_maelstrom = for_maelstrom(run, opts),
     stack = run.opts.engine.is_process and require("sim.dump.crash").lines(run) or nil,
     additions = opts.challenge and run.decision.valid == true
-      and challenge_runs.additions(opts.challenge, run.opts) or nil,
-    profile = run.profile and "\n" .. profile.tables(run.profile, PROFILE_ROWS)
-      .. (run.store and "\n The run's folder has profile.txt and profile.folded." or "") }
-  if opts.verbose or not style.is_terminal then
-    return screen.render(run, style, more)
+      and challenge_runs.additions(opts.challenge, run.opts) or nil })
+  if not run.profile then
+    return text
   end
-  return (more.profile and more.profile .. "\n\n" or "") .. one_screen.render(run, style, more)
+  return ("\n%s%s\n\n%s"):format(profile.tables(run.profile, PROFILE_ROWS),
+    run.store and "\n The run's folder has profile.txt and profile.folded." or "", text)
 end
 
 -- Runs, prints and stores one test. Returns it, why it could not be stored, and whether ^C came.
@@ -172,7 +167,7 @@ local function run_once(opts, seed)
   local _, unsaved = failure.catch(store.save, run, opts.store, opts.edn)
   run.has_report = run.has_report and not unsaved
   log(run, opts)
-  io.stdout:write(opts.json and results.encode(keys.with_record(run)) .. "\n" or render(run, opts))
+  io.stdout:write(opts.json and results.encode(keys.printed(run)) .. "\n" or render(run, opts))
   if opts.json then
     clone.print_note()
   end
@@ -188,11 +183,11 @@ end
 
 -- After several runs, since the last one may have passed.
 local function print_failed(failed, opts)
-  local page, first = pages.plain(terminal.style(opts)), failed[1]
+  local page, first = pages.new(terminal.style(opts)), failed[1]
   page:line()
   result.add(page, accounts.new("INVALID", "failure", ("%d of %d runs failed, first seed %d: %s")
     :format(#failed, opts.test_count, first.seed, first.headline)),
-    { form = result.form(page, "sentence"), step = first.step })
+    { step = first.step })
   io.stdout:write(page:text())
 end
 

@@ -248,8 +248,7 @@ local function render(drawing)
     { "Clustering", ("%.4f"):format(found.clustering) },
     { "Single points of failure", cut[1] and graph.listed(cut, drawing.ids) or "none" },
   }
-  local page = pages.new({ width = terminal.columns(1) },
-    { margin = 0, pipe_width = pages.UNBOUNDED })
+  local page = pages.new({ width = terminal.columns(1) }, { margin = 0 })
   page:line(("%s: %s, %s"):format(format.clean(found.name), format.count(found.nodes, "node"),
     format.count(found.links, "link")))
   for _, row in ipairs(rows) do

@@ -52,6 +52,7 @@ local watch = {
   presets = challenges.presets_of,
   options = {
     challenges.option,
+    { name = "verbose", help = "Print all figures and all findings" },
     { name = "log-stderr", help = "Print what nodes write to stderr" },
     { name = "open", help = "Show each run on one page in the browser" },
   },
@@ -152,7 +153,7 @@ end
 -- The command -----------------------------------------------------------------
 
 local function print_line(style, color, text)
-  local page = pages.new(style, { pipe_width = pages.UNBOUNDED })
+  local page = pages.new(style)
   for line in text:gmatch("[^\n]+") do
     page:paragraph(line, { color = color, indent = 2 })
   end

@@ -171,8 +171,7 @@ function screen.text(compared, style, is_verbose)
 
   local has_limits = compared.goal.picks_winner
   local mark, sentences = conclusion.of(compared)
-  result.add(page, accounts.new(mark, "compared", sentences[1]),
-    { form = has_limits and "ranking" or "aligned" })
+  result.add(page, accounts.new(mark, "compared", sentences[1]), { has_only_sign = has_limits })
   for i = 2, #sentences do
     page:paragraph(sentences[i], { lead = (" "):rep(INDENT), indent = INDENT, color = "bold" })
   end

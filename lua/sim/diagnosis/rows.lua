@@ -6,10 +6,9 @@
 --- or of this machine that the run has hit.
 ---@alias sim.Severity "error"|"warning"|"remark"|"figure"|"limit"
 
---- How much of the evidence an output shows. A terminal shows the "essential" rows. A pipe and
---- --verbose show the "full" evidence, but only one example of each failure. The report and JSON
---- have "all" rows.
----@alias sim.Depth "essential"|"full"|"all"
+--- Marks a row that only --verbose, the report and JSON have. A "full" row adds a detail, and an
+--- "all" row is a further example of the same failure.
+---@alias sim.Depth "full"|"all"
 
 ---@class sim.Row
 ---@field label string the row's heading; empty if the row continues the previous row
@@ -21,7 +20,7 @@
 ---@field about "nodes"|"history"|"scripts"|"simulator"|"options"
 ---@field kind string? the kind of the underlying warning, or a word such as "problem" or "no
 ---   success"
----@field depth sim.Depth? the first depth at which the row is shown; default: "essential"
+---@field depth sim.Depth? nil for a row that every screen shows
 ---@field log string? the path of a node's log with more details, relative to the run's folder
 ---@field case any the part of the checker's result that the row describes
 ---@field event sim.RowEvent? the same fact as `text`, for a screen to show as a line of a timeline

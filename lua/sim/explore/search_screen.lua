@@ -22,7 +22,7 @@ local screen = {}
 ---@param text string
 ---@param opts table the options of the command
 function screen.say(text, opts)
-  local page = pages.plain(terminal.style(opts))
+  local page = pages.new(terminal.style(opts))
   page:paragraph(text, { indent = 2 })
   io.stdout:write(opts.json and "" or page:text()):flush()
 end
@@ -51,14 +51,13 @@ function screen.failure(failed, opts, has_command)
   if opts.json then
     return
   end
-  local page, account = pages.plain(terminal.style(opts)), failed.account
+  local page, account = pages.new(terminal.style(opts)), failed.account
   for _, notice in ipairs(failed["our-limits"] or {}) do
     page:paragraph("A simulator limit may be the cause. " .. notice, { indent = 2 })
   end
   local origin = failed.style == "challenge" and " of the challenge" or ""
-  page:paragraph(page.is_terminal
-    and ("Seed %d%s fails: %s"):format(failed.seed, origin, account.headline)
-    or ("seed %d%s: %s"):format(failed.seed, origin, failed.verdict), { indent = 2 })
+  page:paragraph(("Seed %d%s fails: %s"):format(failed.seed, origin, account.headline),
+    { indent = 2 })
   if has_command or not totals_of.can_shrink(failed) then
     page:command(next_step.recorded(nil, failed.command))
   end
@@ -67,7 +66,7 @@ function screen.failure(failed, opts, has_command)
     for _, item in ipairs(lists.filter(items, function(item)
       return item.topic == "remedy" or item.topic == "condition"
     end)) do
-      item_lines.add(page, item, { depth = "essential", indent = 0 })
+      item_lines.add(page, item, { indent = 0 })
     end
   end
   io.stdout:write(page:text()):flush()
@@ -124,10 +123,10 @@ end
 ---@param totals sim.Totals
 ---@param verdict sim.Verdict
 ---@param opts table
----@param headline string
 ---@return sim.Account
 ---@return sim.NextStep?
-local function without_failure(totals, verdict, opts, headline)
+local function without_failure(totals, verdict, opts)
+  local headline = totals_of.short_headline(totals, verdict)
   local items, unjudged = open_questions(totals, verdict), totals_of.why_unjudged(totals)
   local doubt, step = totals.doubts[1], nil
   if totals.interrupted then
@@ -184,7 +183,7 @@ end
 ---@param about {workload: string?, caveat: string?} `caveat` is a note about the program
 function screen.totals(totals, verdict, opts, about)
   local style, failed = terminal.style(opts), totals.failures[1]
-  local page, title = pages.plain(style), title_of(totals, opts, about.workload)
+  local page, title = pages.new(style), title_of(totals, opts, about.workload)
   local items = failed and caveats_of(failed, opts) or {}
   lists.append(items, { about.caveat and items_of.new("condition", "Note", about.caveat) })
   if failed and failed.shrunk then
@@ -197,20 +196,16 @@ function screen.totals(totals, verdict, opts, about)
       { shows_all = opts.all_messages, title = title, items = items }))
     return
   end
-  local view = { depth = "essential", needs_figures = true,
-    form = result.form(page, failed and "signed" or "sentence"),
-    head = page:lines_of(function(part) summary.add_header(part, totals, title) end),
-    figures = page:lines_of(function(part) summary.add(part, totals) end) }
-  local account
+  local account, step
   if failed then
-    lists.append(page.lines, { page.is_terminal and "" or nil }) -- ends the list of failures
-    account = failed.account
-    view.step = next_step.after_failure(failed, totals_of.can_shrink(failed))
+    page:line() -- ends the list of failures
+    account, step = failed.account, next_step.after_failure(failed, totals_of.can_shrink(failed))
   else
-    account, view.step = without_failure(totals, verdict, opts,
-      page.is_terminal and totals_of.short_headline(totals, verdict) or verdict.headline)
+    account, step = without_failure(totals, verdict, opts)
   end
-  result.add(page, accounts.with(account, items), view)
+  summary.add_header(page, totals, title)
+  summary.add(page, totals)
+  result.add(page, accounts.with(account, items), { step = step })
   io.stdout:write(page:text())
 end
 

@@ -1,5 +1,5 @@
---- Says what a search has tried. A pipe gets all counts, in lines that scripts read. A terminal
---- gets the faults in plain words, and the table of roles and faults only if that shows more.
+--- Says what a search has tried: the faults in plain words, and the table of roles and faults if
+--- that shows more. --verbose adds the counts, and always has the table.
 
 local checklist = require "sim.show.checklist"
 local effects = require "sim.nemesis.effects"
@@ -158,10 +158,10 @@ local function faults_of(totals)
   end)
 end
 
--- Adds what a search without a failure has tried, for a terminal.
+-- Adds what a search without a failure has tried.
 ---@param page sim.ScreenPage
 ---@param totals sim.Totals
-local function add_tried_in_words(page, totals)
+local function add_tried(page, totals)
   local record = totals.tried
   add_faults(page, faults_of(totals), totals["valid-count"] > 0)
   add_rows(page, "Also passed", { totals["challenge-seeds"] and totals["challenge-seeds"] > 0
@@ -181,24 +181,8 @@ local function add_tried_in_words(page, totals)
   end))
   add_rows(page, "Not reached", totals_of.unreached(totals))
   page:paragraph(record["is-partial"] and tried.PARTIAL or "")
-end
-
--- Adds the same for a pipe.
----@param page sim.ScreenPage
----@param totals sim.Totals
-local function add_tried_in_full(page, totals)
-  if (totals["longest-outage"] or 0) > 0 then
-    page:line(("The longest period of continuous faults lasted %d s."):format(
-      totals["longest-outage"]))
-  end
-  if totals["challenge-seeds"] then
-    page:line(("The challenge's own test also ran for %s, with your options added."):format(
-      format.count(totals["challenge-seeds"], "seed")))
-  end
-  page:add(tried.lines(totals.tried))
-  for i, name in ipairs(totals_of.unreached(totals)) do
-    page:paragraph(i == 1 and "No run reached these situations:" or "")
-    page:paragraph(name, { lead = "  " })
+  for _, line in ipairs(page.is_verbose and tried.fault_lines(record) or {}) do
+    page:paragraph(line, { indent = 2 })
   end
 end
 
@@ -209,10 +193,12 @@ local function add_counts(page, totals)
     page:paragraph("Cannot judge, because of a simulator limit: " .. totals["cannot-judge"],
       { indent = 2 })
   end
-  if not page.is_terminal then
-    page:line(("%s: %d valid, %d invalid, %d unknown; %d operations, %d messages; fingerprint %s")
-      :format(format.count(totals.seeds, "seed"), totals["valid-count"], totals["invalid-count"],
-        totals["unknown-count"], totals.operations, totals.messages, totals.fingerprint))
+  if page.is_verbose then
+    page:paragraph(("%s: %d valid, %d invalid, %d unknown"):format(
+      format.count(totals.seeds, "seed"), totals["valid-count"], totals["invalid-count"],
+      totals["unknown-count"]))
+    page:phrases({ format.count(totals.operations, "operation"),
+      format.count(totals.messages, "message"), "fingerprint " .. totals.fingerprint })
   elseif totals.failures[2] then
     page:paragraph(("%s of %s failed."):format(format.whole(#totals.failures),
       format.count(totals.seeds, "seed")))
@@ -224,14 +210,11 @@ local function add_counts(page, totals)
   end
 end
 
---- Adds the header of a search in a terminal: what ran, and how large the runs were.
+--- Adds the header of a search: what ran, and how large the runs were.
 ---@param page sim.ScreenPage
 ---@param totals sim.Totals
 ---@param title sim.Title
 function summary.add_header(page, totals, title)
-  if not page.is_terminal then
-    return
-  end
   local facts, largest, outage = {}, totals.largest, totals["longest-outage"] or 0
   lists.append(facts, { not header.add_title(page, title) and title.remark or nil })
   if totals.failures[1] then
@@ -259,16 +242,12 @@ function summary.add(page, totals)
     return
   end
   local cells = totals.checklist
-  if cells[1] and (not page.is_terminal or checklist.is_informative(cells, failed ~= nil)) then
+  if cells[1] and (page.is_verbose or checklist.is_informative(cells, failed ~= nil)) then
     checklist.add(page, cells)
     page:line()
   end
-  if failed or totals["checker-error"] then
-    return
-  elseif page.is_terminal then
-    add_tried_in_words(page, totals)
-  else
-    add_tried_in_full(page, totals)
+  if not (failed or totals["checker-error"]) then
+    add_tried(page, totals)
   end
 end
 

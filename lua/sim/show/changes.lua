@@ -15,7 +15,7 @@ local sorted = require "hearsay.sorted"
 ---@class sim.WatchedFigure: sim.Figure
 ---@field kind "ratio"|"ms"|"count"|"part"|"own" the format. "part" is a fraction, for which higher
 ---   is better. "own" is a custom metric, which is not rated. For the others, lower is better
----@field is_minor boolean? true if a terminal may omit the figure to make room for other output
+---@field is_minor boolean? true if a screen may omit the figure to make room for other output
 
 ---@class sim.Watched the data that `watch` keeps of a run, to show it and to compare it with the
 ---   next
@@ -34,9 +34,8 @@ local sorted = require "hearsay.sorted"
 local changes = {}
 
 local WIDTH = 80
-local PLAIN = { label = 36, cell = 10 } -- the widths of the table's columns outside a terminal
-local TERMINAL = { label = 26, cell = 11 }
-local AROUND = 3 -- rows that `watch` prints before and after a result
+local NAME, CELL = 26, 11 -- the widths of the table's columns
+local AFTER = 2 -- rows that `watch` prints after a result
 
 local SHOW = {
   ratio = format.ratio, ms = format.milliseconds, count = format.whole, own = format.number,
@@ -55,25 +54,23 @@ function changes.figures(run)
   local function with(figure, fields)
     return setmetatable(fields, { __index = figure })
   end
-  local function minor(label, name, value, kind)
-    return { label = label, name = name, value = value, kind = kind, is_minor = true }
+  local function minor(name, value, kind)
+    return { name = name, value = value, kind = kind, is_minor = true }
   end
   local successes = figures_of.successes(run)
   local figures = {
-    with(messages, { label = "messages/op between servers", kind = "ratio" }),
-    minor("messages/op in all", "the same, with clients", numbers.all, "ratio"),
-    minor("longest line, bytes", "longest message, bytes", longest and longest.bytes or 0, "count"),
+    with(messages, { kind = "ratio" }),
+    minor("the same, with clients", numbers.all, "ratio"),
+    minor("longest message, bytes", longest and longest.bytes or 0, "count"),
     with(median, { kind = "ms" }),
-    minor(numbers.unit .. ", p99 ms", "p99 " .. challenges.latency_name(numbers), numbers.high,
-      "ms"),
+    minor("p99 " .. challenges.latency_name(numbers), numbers.high, "ms"),
     with(most, { kind = "ms" }),
     with(successes, { kind = "part", is_minor = successes.value == 1 }),
   }
   for _, name in ipairs(gauges.without(sorted.keys(run.results.measures or {}))) do
     local measure = run.results.measures[name]
     local key = measure.min == 1 and measure.max == 1 and "count" or "mean"
-    table.insert(figures, { label = name .. ", " .. key, name = name .. ", " .. key,
-      value = measure[key], kind = "own" })
+    table.insert(figures, { name = name .. ", " .. key, value = measure[key], kind = "own" })
   end
   return figures
 end
@@ -122,7 +119,7 @@ end
 local function values_of(figures)
   local values = {}
   for _, figure in ipairs(figures) do
-    values[figure.label] = figure.value
+    values[figure.name] = figure.value
   end
   return values
 end
@@ -138,24 +135,22 @@ local function is_same_run(before, now)
   end
   local old = values_of(before.figures)
   return not now.figures[1] or #before.figures == #now.figures
-    and not lists.find(now.figures, function(figure) return old[figure.label] ~= figure.value end)
+    and not lists.find(now.figures, function(figure) return old[figure.name] ~= figure.value end)
 end
 
--- Adds the table of figures. In a terminal, the table also has units and the challenge's limits.
+-- Adds the table of figures, with the challenge's limits if `has_limits` is true.
 ---@param page sim.ScreenPage
 ---@param before sim.Watched?
 ---@param figures sim.WatchedFigure[]
 ---@param has_limits boolean
 local function add_table(page, before, figures, has_limits)
-  local form = page.is_terminal and TERMINAL or PLAIN
   local old = values_of(before and before.figures or {})
   local function text_of(figure, value)
-    return value
-      and SHOW[figure.kind](value) .. (page.is_terminal and figure.kind == "ms" and " ms" or "")
+    return value and SHOW[figure.kind](value) .. (figure.kind == "ms" and " ms" or "")
   end
   local columns = {}
   local function add_column(heading, color, cell)
-    table.insert(columns, { headings = { heading }, width = form.cell, color = color, cell = cell })
+    table.insert(columns, { headings = { heading }, width = CELL, color = color, cell = cell })
   end
   if has_limits then
     add_column("limit", "dim", function(figure)
@@ -163,14 +158,14 @@ local function add_table(page, before, figures, has_limits)
     end)
   end
   if next(old) then
-    add_column("before", "dim", function(figure) return text_of(figure, old[figure.label]) end)
+    add_column("before", "dim", function(figure) return text_of(figure, old[figure.name]) end)
   end
   add_column("now", nil, function(figure) return text_of(figure, figure.value) end)
   key_figures.add_table(page, figures, { title = "", columns = columns, has_remarks = has_limits,
-    name_width = math.min(form.label, page.room - #columns * form.cell),
-    name = function(figure) return page.is_terminal and figure.name or figure.label end,
+    name_width = math.min(NAME, page.room - #columns * CELL),
+    name = function(figure) return figure.name end,
     after = function(figure)
-      return change(old[figure.label], figure --[[@as sim.WatchedFigure]], page)
+      return change(old[figure.name], figure --[[@as sim.WatchedFigure]], page)
     end })
 end
 
@@ -197,7 +192,7 @@ local function add_setup(page, before, now)
   page:paragraph(now.policy_note or "")
 end
 
--- Returns the figures to show. If a run needs the room to explain itself, a terminal omits the
+-- Returns the figures to show. If a run needs the room to explain itself, a screen omits the
 -- minor figures. A figure that was not minor in the last run stays, since its change may show that
 -- a fix has worked.
 ---@param page sim.ScreenPage
@@ -205,12 +200,12 @@ end
 ---@param now sim.Watched
 ---@return sim.WatchedFigure[]
 local function shown_figures(page, before, now)
-  local needs_room, was_major = page.is_terminal and now.account.mark ~= "VALID", {}
+  local needs_room, was_major = not page.is_verbose and now.account.mark ~= "VALID", {}
   for _, figure in ipairs(before and before.figures or {}) do
-    was_major[figure.label] = not figure.is_minor
+    was_major[figure.name] = not figure.is_minor
   end
   return lists.filter(now.figures, function(figure)
-    return not (needs_room and figure.is_minor) or was_major[figure.label]
+    return not (needs_room and figure.is_minor) or was_major[figure.name]
   end)
 end
 
@@ -239,23 +234,18 @@ end
 ---@param style table? see cli.terminal
 ---@return string # the text of the screen, which ends with a line feed
 function changes.render(before, now, style)
-  local page = pages.new(style or {}, { pipe_width = pages.UNBOUNDED })
-  local is_same = is_same_run(before, now)
-  local has_limits = page.is_terminal == true and page.width >= WIDTH and not is_same
-    and now.figures[1] ~= nil and now.figures[1].limit ~= nil
-  local head = page:lines_of(function(part) add_setup(part, before, now) end)
-  local figures = page:lines_of(function(part)
-    if is_same then
-      part:paragraph("No change: every message is the same as in the last run.", { color = "dim" })
-    else
-      add_table(part, before, shown_figures(page, before, now), has_limits)
-    end
-  end)
-  local account = accounts.focused(now.account)
-  result.add(page, accounts.with(account, own_items(before, now)), {
-    form = result.form(page, "spaced"), depth = "essential", head = head, figures = figures,
-    needs_figures = true, shows_limits = has_limits, step = now.step, reserved = AROUND + #head,
-    was = before and accounts.words(before.account) })
+  local page, is_same = pages.new(style or {}), is_same_run(before, now)
+  local has_limits = page.width >= WIDTH and not is_same and now.figures[1] ~= nil
+    and now.figures[1].limit ~= nil
+  add_setup(page, before, now)
+  if is_same then
+    page:paragraph("No change: every message is the same as in the last run.", { color = "dim" })
+  else
+    add_table(page, before, shown_figures(page, before, now), has_limits)
+  end
+  local account = page.is_verbose and now.account or accounts.focused(now.account)
+  result.add(page, accounts.with(account, own_items(before, now)), { shows_limits = has_limits,
+    step = now.step, reserved = AFTER, was = before and accounts.words(before.account) })
   return page:text()
 end
 

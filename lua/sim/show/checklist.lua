@@ -24,9 +24,8 @@ local OPEN = {
   { mark = "idle", meaning = "no effect", sentence = "$cells had no effect" },
 }
 
--- JSON and pipes keep the names of the columns. A terminal gets the name that a fault has
--- everywhere else.
-local TERMINAL_NAMES = { ["cut off"] = "partition", clock = "wrong clock" }
+-- JSON keeps the names of the columns. A screen has the name that a fault has everywhere else.
+local SCREEN_NAMES = { ["cut off"] = "partition", clock = "wrong clock" }
 
 ---@param mark sim.CellMark
 ---@param page sim.ScreenPage
@@ -119,7 +118,7 @@ function checklist.add(page, cells)
   end
   local parts, used = { {} }, margin + 1
   for _, name in ipairs(values_of(cells, "column")) do
-    local heading = format.clean(page.is_terminal and TERMINAL_NAMES[name] or name)
+    local heading = format.clean(SCREEN_NAMES[name] or name)
     local column, earlier = { name = name, heading = heading }, roles_in(cells, parts[#parts])
     local shares_a_role = lists.find(roles_in(cells, { column }), function(role)
       return lists.contains(earlier, role)
@@ -141,22 +140,21 @@ function checklist.add(page, cells)
   if cells_of.with(cells, "partial")[1] then
     table.insert(legend, sign_of("partial", page) .. " only some of its runs had an effect")
   end
-  local lead = (" "):rep(page.is_terminal and 1 or margin + 3)
-  for _, text in ipairs(page.is_terminal and legend or { table.concat(legend, "   ") }) do
-    page:paragraph(text, { lead = lead, indent = 3 })
+  for _, text in ipairs(legend) do
+    page:paragraph(text, { lead = " ", indent = 3 })
   end
 end
 
 -- Returns a name for a combination of fault and role, such as "long pause of db".
 ---@param cell sim.Cell
 ---@param has_roles boolean
----@param is_plain boolean true for the words of a terminal
+---@param is_plain boolean true for the words of a screen
 ---@return string
 local function name_of(cell, has_roles, is_plain)
   local open = lists.find(cell.runs, function(run) return run.mark == cell.mark end)
   local file, variation = open and open.file, open and open.variation
   local is_half = not (file or variation) and cell.runs[2] and cell.runs[1].mark == "passed"
-  local fault = is_plain and TERMINAL_NAMES[cell.column] or cell.column
+  local fault = is_plain and SCREEN_NAMES[cell.column] or cell.column
   local name = (is_half and "long " or "") .. fault .. (file and " of " .. file or "")
     .. (has_roles and " of " .. cell.role or "")
   if not variation or cell.mark == "untried" and cell.runs[1].mark == "untried" then
@@ -170,7 +168,7 @@ end
 --- Names the combinations of fault and role that are still untested, as in "not tried: power of
 --- db". Returns nil if there is nothing to report.
 ---@param cells sim.Cell[]
----@param seeds string? such as "10 seeds"; if given, the result is a sentence for a terminal
+---@param seeds string? such as "10 seeds"; if given, the result is a sentence for a screen
 ---@return string?
 function checklist.open(cells, seeds)
   local has_roles, needed = values_of(cells, "role")[2] ~= nil, 0

@@ -2,34 +2,25 @@
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
-local pages = require "sim.show.page"
 local rows_of = require "sim.diagnosis.rows"
 
 ---@class (exact) sim.ItemForm
----@field depth sim.Depth
----@field has_label_column boolean? true to put labels into a column of their own, as the table of
----   `test` in a pipe does
 ---@field store string? the folder of the stored run, which has the nodes' logs
 ---@field indent integer the column at which the headline begins
 
 local item_lines = {}
 
-local DEPTHS = { essential = 1, full = 2, all = 3 }
 local INDENT = 2 -- indents all lines of an item but the first
 local TIME = 12 -- the column at which the text of an event begins
 local SOURCE_INDENT, SOURCE_ROWS = 3, 3 -- for one quoted source line
 -- the colour of a label, by the severity of its row
 local LABEL_COLORS = { limit = "UNKNOWN", warning = "UNKNOWN", error = "INVALID" }
--- the colour of a text beside the column of labels, by its severity
-local TEXT_COLORS = { limit = "UNKNOWN", warning = "UNKNOWN", remark = "UNKNOWN" }
 
 ---@param page sim.ScreenPage
 ---@param event sim.RowEvent|sim.LossEvent
----@param form sim.ItemForm
-local function add_event(page, event, form)
-  local indent = form.has_label_column and pages.INDENT or TIME
-  page:paragraph(event.text, { lead_color = "dim", indent = indent,
-    lead = format.pad_left(format.seconds(event.time_us * 1000), indent - 2) .. "  " })
+local function add_event(page, event)
+  page:paragraph(event.text, { lead_color = "dim", indent = TIME,
+    lead = format.pad_left(format.seconds(event.time_us * 1000), TIME - 2) .. "  " })
 end
 
 ---@param page sim.ScreenPage
@@ -41,9 +32,7 @@ local function add_row(page, row, label, is_first, form)
   local text = rows_of.text(row)
   local log = form.store and row.log and ("(%s/%s)"):format(form.store, row.log) or nil
   if row.event then
-    add_event(page, row.event, form)
-  elseif form.has_label_column then
-    page:row(label, text, { color = TEXT_COLORS[row.severity], last_word = log })
+    add_event(page, row.event)
   elseif label ~= "" then
     page:paragraph(text, { lead = label .. ": ", indent = INDENT, last_word = log,
       lead_color = LABEL_COLORS[row.severity] or "dim" })
@@ -70,25 +59,23 @@ end
 ---@param item sim.AccountItem
 ---@param form sim.ItemForm
 local function add_timeline(page, item, form)
-  if form.has_label_column then
-    page:row(item.rows[1].label, item.timeline.title)
-  else
-    page:paragraph(item.timeline.title)
-  end
+  page:paragraph(item.timeline.title)
   for _, event in ipairs(item.timeline.events) do
-    add_event(page, event, form)
+    add_event(page, event)
+  end
+  for _, row in ipairs(page.is_verbose and item.rows or {}) do
+    if row.depth == "all" then -- the timeline tells only the first example
+      add_row(page, row, row.label, false, form)
+    end
   end
 end
 
---- Adds a command with its heading. In a terminal they share a line if they fit.
+--- Adds a command with its heading. They share a line if they fit.
 ---@param page sim.ScreenPage
 ---@param step sim.NextStep
----@param has_label_column boolean? true for a heading without a colon, like the other labels
-function item_lines.step(page, step, has_label_column)
-  local heading = step.heading and step.heading .. (has_label_column and "" or ":")
-  local command = step.command
-  local is_short = heading and format.columns(heading .. "  " .. command) <= page.room
-  if is_short and page.is_terminal and not has_label_column then
+function item_lines.step(page, step)
+  local heading, command = step.heading and step.heading .. ":", step.command
+  if heading and format.columns(heading .. "  " .. command) <= page.room then
     page:paragraph(command, { lead = heading .. "  ", lead_color = "dim" })
   else
     page:command({ heading = heading, command = command })
@@ -99,9 +86,7 @@ end
 ---@param item sim.AccountItem
 ---@param form sim.ItemForm
 local function add_rows(page, item, form)
-  local rows = lists.filter(item.rows, function(row)
-    return DEPTHS[row.depth or "essential"] <= DEPTHS[form.depth]
-  end)
+  local rows = lists.filter(item.rows, function(row) return page.is_verbose or not row.depth end)
   for i, row in ipairs(rows) do -- the first row that is shown gets the item's label
     add_row(page, row, (i == 1 and item.rows[1] or row).label, i == 1, form)
   end
@@ -109,28 +94,28 @@ local function add_rows(page, item, form)
     page:paragraph(line, { lead = (" "):rep(rows[1] and INDENT or 0), indent = 2 * INDENT })
   end
   if item.step then
-    item_lines.step(page, item.step, form.has_label_column)
+    item_lines.step(page, item.step)
   end
 end
 
 --- Returns whether an item is shown directly below the headline, and indented like it.
+---@param page sim.ScreenPage
 ---@param item sim.AccountItem
----@param form sim.ItemForm
 ---@return boolean
-function item_lines.continues_headline(item, form)
-  return item.topic == "reason" or form.depth == "essential" and item.known ~= nil
+function item_lines.continues_headline(page, item)
+  return item.topic == "reason" or item.known ~= nil and not page.is_verbose
 end
 
---- Adds an item. An item that another item explains is left out at the depth "essential".
+--- Adds an item. Only a verbose page gets an item that another item explains.
 ---@param page sim.ScreenPage
 ---@param item sim.AccountItem
 ---@param form sim.ItemForm
 function item_lines.add(page, item, form)
-  if form.depth == "essential" and item.explained_by then
+  if item.explained_by and not page.is_verbose then
     return
-  elseif item_lines.continues_headline(item, form) then
+  elseif item_lines.continues_headline(page, item) then
     add_known(page, item.known or { source = {}, sentence = item.rows[1].text }, form)
-  elseif form.depth ~= "all" and item.timeline then
+  elseif item.timeline then
     add_timeline(page, item, form)
   else
     add_rows(page, item, form)

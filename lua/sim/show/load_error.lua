@@ -6,19 +6,17 @@ local next_step = require "sim.show.next_step"
 local pages = require "sim.show.page"
 local probe = require "sim.program.probe"
 
---- Returns the message of a failure. In a terminal, the command `watch` follows it if the script
---- does not load. A pipe gets only the error.
+--- Returns the message of a failure. The command `watch` follows it if the script does not load.
 ---@param message string
 ---@param opts sim.Description?
 ---@param challenge string? the name of the challenge that the user has asked for
 ---@param style table see cli.terminal
 ---@return string
 return function(message, opts, challenge, style)
-  if not (style.is_terminal and opts and opts.engine.is_script
-    and select(2, probe(opts.program.words))) then
+  if not (opts and opts.engine.is_script and select(2, probe(opts.program.words))) then
     return message
   end
-  local page = pages.new({ is_terminal = true, width = style.width }, { margin = 0 })
+  local page = pages.new({ width = style.width }, { margin = 0 })
   item_lines.step(page, assert(next_step.of("watch", opts, { challenge = challenge })))
   return message .. "\n" .. page:text():gsub("\n$", "")
 end

@@ -64,11 +64,10 @@ function shown.add_table(page, measures)
   end
 end
 
---- Adds the table of the measures, and then the last values of the gauges.
+--- Adds the last values of the gauges.
 ---@param page sim.ScreenPage
 ---@param measures table<string, sim.Measure>?
-function shown.add(page, measures)
-  shown.add_table(page, measures)
+function shown.add_gauges(page, measures)
   local states = split(measures)
   if measures and states[1] then
     page:row("Metrics", "last sample (nodes take one each second)")

@@ -1,5 +1,5 @@
---- Cleans, wraps and fits all text of a result. A page collects the lines of a screen while the
---- screen is being built.
+--- Cleans and wraps all text of a result. A page collects the lines of a screen while the
+--- screen is being built. A pipe or a file gets the page of a terminal with 80 columns.
 ---
 --- Text is broken only at spaces. A word that is longer than a line, such as a path, gets a line of
 --- its own, which the terminal then wraps. So it can still be copied.
@@ -13,7 +13,7 @@ local terminal = require "cli.terminal"
 ---@field width integer the number of columns
 ---@field margin string the spaces before each line
 ---@field room integer the number of columns that a line may take after the margin
----@field is_terminal boolean?
+---@field is_verbose boolean? whether the user has asked for all details
 ---@field signs table the symbols to use, such as ✔, or their ASCII forms (cli.terminal)
 ---@field color boolean? whether the page uses colours
 ---@field paint fun(self: sim.ScreenPage, color: string?, text: string): string
@@ -22,7 +22,6 @@ Page.__index = Page
 
 ---@class (exact) sim.PageForm
 ---@field margin integer? the number of spaces before each line; default: 1
----@field pipe_width integer? the number of columns outside a terminal; default: 80
 
 ---@class (exact) sim.Paragraph the options of a paragraph
 ---@field color string?
@@ -32,53 +31,36 @@ Page.__index = Page
 ---@field max_rows integer? the number of lines after which the text is cut
 ---@field last_word string? a path to append, which is not broken even if it has spaces
 
----@class (exact) sim.ScreenPart some lines that are shown or left out together
----@field lines string[]
----@field rank integer the priority; parts with a lower rank get their rows first
----@field name string the words by which a hint mentions the part if it does not fit
----@field needs_its_end boolean? true if its last lines make its point, so it is never cut
----@field may_be_cut boolean? true if the first lines may be shown when the whole part does not fit
-
 local pages = {
   INDENT = 19, -- the column at which the text beside a label begins
-  WIDTH = 80, -- the most columns that a page takes in a terminal
+  WIDTH = 80, -- the most columns that a page takes
   ROWS = 23, -- the rows of a screen, without the row of the shell's prompt
-  UNBOUNDED = 1 << 30, -- a width at which no line is wrapped
 }
 
 local WIDTH, NARROWEST = pages.WIDTH, 40
 local INDENT, CELL = pages.INDENT, 10
-local MIN_CUT_ROWS = 2
+local UNBOUNDED = 1 << 30 -- a width at which no line is wrapped
 
---- Returns an empty page. In a terminal, it uses from 40 to 80 columns.
----@param style {color: boolean?, ascii: boolean?, width: integer?, is_terminal: boolean?} see
+--- Returns an empty page, which uses from 40 to 80 columns.
+---@param style {color: boolean?, ascii: boolean?, width: integer?, is_verbose: boolean?} see
 ---   cli.terminal
 ---@param form sim.PageForm?
 ---@return sim.ScreenPage
 function pages.new(style, form)
-  form = form or {}
-  local margin, width = form.margin or 1, form.pipe_width or WIDTH
-  if style.width or style.is_terminal then
-    width = math.max(NARROWEST, math.min(WIDTH, style.width or WIDTH))
-  end
+  local margin = form and form.margin or 1
+  local width = math.max(NARROWEST, math.min(WIDTH, style.width or WIDTH))
   return setmetatable({ lines = {}, color = style.color, signs = terminal.signs(style),
-    is_terminal = style.is_terminal, width = width, margin = (" "):rep(margin),
+    is_verbose = style.is_verbose, width = width, margin = (" "):rep(margin),
     room = width - margin - 1 }, Page)
 end
 
---- Returns a page for a command whose lines are neither indented nor wrapped in a pipe, because
---- scripts read them. In a terminal it is an ordinary page.
----@param style table see cli.terminal
----@return sim.ScreenPage
-function pages.plain(style)
-  return pages.new(style, { margin = style.is_terminal and 1 or 0, pipe_width = pages.UNBOUNDED })
-end
-
---- Prints a message to standard error, after whatever standard output still holds.
+--- Prints a message to standard error, after whatever standard output still holds. In a log, the
+--- message stays on one line.
 ---@param text string
 function pages.complain(text)
-  local page = pages.new({ width = terminal.columns(2) },
-    { margin = 0, pipe_width = pages.UNBOUNDED })
+  local columns = terminal.columns(2)
+  local page = pages.new({ width = columns }, { margin = 0 })
+  page.room = columns and page.room or UNBOUNDED
   page:paragraph(text, { indent = 2 })
   io.stdout:flush()
   io.stderr:write(page:text())
@@ -245,42 +227,15 @@ function Page:text()
   return self.lines[1] and table.concat(self.lines, "\n") .. "\n" or ""
 end
 
---- Returns the number of terminal rows that lines take. A page that wraps no lines counts them as a
---- terminal of 80 columns would show them.
+--- Returns the number of terminal rows that lines take.
 ---@param lines string[] the lines, which may have colour codes and be wider than the page
 ---@return integer
 function Page:rows(lines)
-  local rows, width = 0, math.min(self.width, WIDTH)
+  local rows, width = 0, self.width
   for _, line in ipairs(lines) do
     rows = rows + math.max(1, math.ceil(format.columns((line:gsub("\27%[[%d;]*m", ""))) / width))
   end
   return rows
-end
-
---- Chooses the lines to show of each part, so that all of them fit into `room` rows. Parts of equal
---- rank get their rows in the order of the list.
----@param parts sim.ScreenPart[]
----@param room integer
----@return table<sim.ScreenPart, string[]> shown # the lines to show of each part that gets any
----@return integer left # the number of rows that remain
-function Page:fit(parts, room)
-  local shown, ranked, places = {}, lists.append({}, parts), {}
-  for place, part in ipairs(parts) do
-    places[part] = place
-  end
-  table.sort(ranked, function(a, b)
-    return a.rank < b.rank or a.rank == b.rank and places[a] < places[b]
-  end)
-  for _, part in ipairs(ranked) do
-    local lines = lists.append({}, part.lines)
-    while part.may_be_cut and #lines > MIN_CUT_ROWS and self:rows(lines) > room do
-      table.remove(lines)
-    end
-    if self:rows(lines) <= room then
-      shown[part], room = lines, room - self:rows(lines)
-    end
-  end
-  return shown, room
 end
 
 return pages

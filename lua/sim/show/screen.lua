@@ -1,213 +1,112 @@
---- Prints all of a run: messages, latencies, faults and files, and then the verdict and the next
--- command. Pipes, files and --verbose get this form. Scripts read it, so its labels do not change.
--- @module sim.show.screen
+--- Renders the result of `test`: what ran, the key figures, the verdict with its cause, and the
+--- next command. With --verbose, it also has the tables of sim.show.details.
 
 local accounts = require "sim.show.account"
 local convergence = require "sim.checkers.convergence"
+local details = require "sim.show.details"
 local effects = require "sim.nemesis.effects"
-local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
 local groups = require "sim.show.groups"
 local header = require "sim.show.header"
-local kinds = require "sim.nemesis.faults"
+local items_of = require "sim.show.account.items"
+local key_figures = require "sim.show.key_figures"
 local lists = require "sim.base.lists"
 local measures = require "sim.show.measures"
 local next_step = require "sim.show.next_step"
 local pages = require "sim.show.page"
-local program = require "cli.program"
 local result = require "sim.show.result"
 local sorted = require "hearsay.sorted"
-local spread = require "sim.show.spread"
-local stats = require "sim.base.stats"
-
-local screen = {}
 
 ---@class sim.ScreenExtras what the command adds to the screen of a run
 ---@field challenge string? the name that --challenge gave
 ---@field for_maelstrom sim.MaelstromAdvice? if Maelstrom could not run the test as it was typed
 ---@field stack string[]? the lines of the stack of a program that has crashed
 ---@field additions string? says what `challenge` would add to this run
----@field profile string? the tables of --profile
----@field is_verbose boolean? adds both breakdowns, also if the run misses no limit
 
-local INDENT = pages.INDENT
-local BAR_ROWS = 3
-local FAULTS = 6 -- windows that are listed
+local screen = {}
 
-local function messages(page, net)
-  local rows = { { "Messages", "per op", "sent", "received" } }
-  local names = { servers = "between servers", clients = "with clients", all = "all" }
-  for i, kind in ipairs({ "servers", "clients", "all" }) do
-    local counts, ratio = net[kind], net[kind]["msgs-per-op"]
-    rows[i + 1] = { names[kind], ratio and format.ratio(ratio) or "",
-      format.whole(counts["msg-count"]), format.whole(counts["recv-count"]) }
+local HEADER_ROWS = 2
+
+-- Says what the faults did, and with which errors operations failed.
+---@param page sim.ScreenPage
+---@param run sim.Run
+local function add_faults_and_errors(page, run)
+  local function add(label, texts)
+    if texts[1] then
+      page:paragraph(table.concat(texts, page.signs.dot),
+        { lead = label .. ": ", lead_color = "dim", indent = 2 })
+    end
   end
-  page:cells(rows, 2)
+  local by_error = run.results.stats["by-error"]
+  add("Faults", lists.map(accounts.of(run).faults, function(sum)
+    return effects.has_any(sum) and effects.describe(sum) or nil
+  end))
+  add("Errors", lists.map(sorted.keys(by_error), function(name)
+    return name .. " " .. format.whole(by_error[name])
+  end))
 end
 
-local function latencies(page, results)
-  local rows = { { "Milliseconds", "min", "median", "p95", "p99", "max", "mean" } }
-  local stable = results.workload["stable-latencies"]
-  if stable then
-    rows[2] = { "stable everywhere" }
-    for i, point in ipairs({ "0", "0.5", "0.95", "0.99", "1" }) do
-      rows[2][i + 1] = format.milliseconds(stable[point])
-    end
+-- Returns the items that only `test` has.
+---@param run sim.Run
+---@param more sim.ScreenExtras
+---@return sim.AccountItem[]
+local function own_items(run, more)
+  local items = { { topic = "stack", rows = {}, lines = more.stack } }
+  local advice = more.for_maelstrom
+  if advice then
+    table.insert(items, items_of.new("condition", "Note", advice.note,
+      advice.command and next_step.recorded("Run it under Maelstrom", advice.command)))
   end
-  local by_f = results.perf.latencies
-  for _, f in ipairs(sorted.keys(by_f)) do
-    local row = { f .. " answered" }
-    for i, key in ipairs({ "min", "median", "p95", "p99", "max", "mean" }) do
-      row[i + 1] = format.milliseconds(by_f[f][key])
-    end
-    rows[#rows + 1] = row
+  local caveat = run.opts.program and run.opts.program.caveat
+  for _, note in ipairs(lists.append({ caveat }, run.leniencies or {})) do
+    table.insert(items, items_of.new("condition", "Note", note))
   end
-  if #rows > 1 then
-    page:cells(rows, stable and 2)
+  if run.decision.mark == "VALID" and run.results.converged then
+    table.insert(items,
+      items_of.new("figure", "Converged", convergence.good(run.results.converged)))
   end
+  if run.decision.mark == "VALID" and more.additions then
+    table.insert(items, items_of.new("figure", "", more.additions))
+  end
+  return items
 end
 
--- The distribution of stable latencies as bars over a scale of round milliseconds.
-local function distribution(page, list)
-  local counts, width = stats.histogram(list, page.width - INDENT - 6)
-  if #counts < 2 then
-    return
-  end
-  local highest = math.max(table.unpack(counts))
-  local levels = #page.signs.blocks
-  for row = BAR_ROWS - 1, 0, -1 do
-    local bars = {}
-    for i, n in ipairs(counts) do
-      local filled = math.max(n > 0 and 1 or 0, n * BAR_ROWS * levels // highest) - row * levels
-      bars[i] = filled <= 0 and " " or page.signs.blocks[math.min(filled, levels)]
+-- Returns the lines of each table that has any.
+---@param page sim.ScreenPage
+---@param run sim.Run
+---@return string[][]
+local function tables_of(page, run)
+  local adders = {
+    function(part) key_figures.add(part, accounts.of(run)) end,
+    function(part) add_faults_and_errors(part, run) end,
+    function(part) measures.add_table(part, run.results.measures) end,
+    function(part) groups.add(part, run.results.groups) end,
+    page.is_verbose and function(part) details.add(part, run) end or nil,
+  }
+  return lists.map(adders, function(add)
+    local lines = page:lines_of(add)
+    if lines[#lines] == "" then
+      table.remove(lines)
     end
-    page:line(page:paint("dim", format.pad(row == BAR_ROWS - 1 and "Stable latency" or "", INDENT))
-      .. page:paint("cyan", table.concat(bars):match("^(.-) *$")))
-  end
-  local scale = "0"
-  for quarter = 1, 4 do
-    local at = #counts * quarter // 4
-    if (#counts >= 32 or quarter % 2 == 0) and at > #scale + 1 then
-      scale = format.pad(scale, at) .. format.whole(at * width)
-    end
-  end
-  page:line(page:paint("dim", format.pad("milliseconds", INDENT) .. scale))
-  page:line()
-end
-
-local function fault_windows(page, faults, duration_us)
-  if #faults == 0 then
-    return
-  end
-  local width = page.width - INDENT - 14
-  duration_us = math.max(1, duration_us) -- a run may end before it begins
-  local line = {}
-  for i = 1, width do
-    line[i] = page.signs.calm
-  end
-  for _, fault in ipairs(faults) do
-    local first = fault.from_us * width // duration_us + 1
-    local last = math.min(kinds.end_us(fault), duration_us) * width // duration_us + 1
-    last = math.min(width, last)
-    for i = first, last do
-      line[i] = page.signs.fault
-    end
-  end
-  page:row("Faults", table.concat(line) .. string.format(" %.0f s", duration_us / 1e6))
-  for i = 1, math.min(FAULTS, #faults) do
-    local fault = faults[i]
-    local from, to = fault.from_us / 1e6, kinds.end_us(fault) / 1e6
-    page:row(to == math.huge and ("  from %.1f s"):format(from)
-      or ("  %.1f%s%.1f s"):format(from, page.signs.to, to), fault.text)
-  end
-  if #faults > FAULTS then
-    page:row("", "and " .. format.whole(#faults - FAULTS) .. " more")
-  end
-end
-
-local function footer(page, results, run, for_maelstrom)
-  local counts = results.stats
-  local text = ("%.4f%s%s of %s ok"):format(results.availability["ok-fraction"], page.signs.dot,
-    format.whole(counts["ok-count"]), format.count(counts.count, "operation"))
-  if counts.count > 0 then
-    page:row("Availability", text)
-  end
-  if results.converged and run.decision.mark == "VALID" then
-    page:row("Converged", convergence.good(results.converged))
-  end
-  local errors = {}
-  for _, name in ipairs(sorted.keys(counts["by-error"])) do
-    errors[#errors + 1] = name .. " " .. format.whole(counts["by-error"][name])
-  end
-  if errors[1] then
-    page:row("Errors", table.concat(errors, page.signs.dot))
-  end
-  local longest = results.net.servers["longest-line"]
-  if longest then
-    page:row("Longest line", ("%s, from %s to %s"):format(format.count(longest.bytes, "byte"),
-      longest.src, longest.dest))
-  end
-  fault_windows(page, run.faults, run.duration_us)
-  local with_effects = lists.filter(accounts.of(run).faults, function(fault)
-    return (fault.effects or 0) > 0
+    return lines[1] and lines or nil
   end)
-  if with_effects[1] then
-    page:row("Effects", table.concat(lists.map(with_effects, effects.describe), page.signs.dot))
-  end
-  if run.opts.program and run.opts.program.caveat then
-    page:row("Note", run.opts.program.caveat)
-  end
-  for _, note in ipairs(run.leniencies or {}) do
-    page:row("Note", note)
-  end
-  if results.fingerprint then
-    page:row("Fingerprint", results.fingerprint)
-  end
-  if run.store then
-    page:row("Results", "", { last_word = run.store })
-    page:row("Report", "", { last_word = run.has_report and run.store .. "/report.html"
-      or program.sim .. " report " .. run.store })
-  end
-  if for_maelstrom then
-    page:row("Note", for_maelstrom.note)
-  end
-  if for_maelstrom and for_maelstrom.command then
-    page:command(next_step.recorded("Run it under Maelstrom", for_maelstrom.command))
-  end
-  page:command(next_step.recorded("Run it again", run.command))
 end
 
---- Returns the text of the screen.
--- @tparam run run see sim.run.runner. It may have `store`, the folder of its files, and
---   `has_report`, whether its page is there
--- @tparam[opt] table style `color`: with ANSI colours; `ascii`: without Unicode signs; `width`:
---   columns there are, of which 40 to 80 are used (default: 80)
--- @tparam[opt] table more see sim.ScreenExtras
--- @treturn string; ends with a line feed
+--- Returns the text of the screen, which ends with a line feed.
+---@param run sim.Run
+---@param style table see cli.terminal
+---@param more sim.ScreenExtras?
+---@return string
 function screen.render(run, style, more)
   more = more or {}
-  local results, page = run.results, pages.new(style or {})
-  page:line()
-  header.add(page, run)
-  page:line()
-  if run.history[1] or not (finding.fatal(run.findings) or run.interrupted) then -- it has begun
-    measures.add(page, results.measures)
-    spread.add(page, results.spread)
-    groups.add(page, results.groups)
-    messages(page, results.net)
-  end
-  latencies(page, results)
-  distribution(page, run.details.workload.stable_latencies or {})
-  footer(page, results, run, more.for_maelstrom)
-  lists.append(page.lines, { more.profile })
-  page:add(more.stack or {})
-  page:paragraph(more.additions or "")
-  local account = accounts.of(run)
+  local page, account = pages.new(style), accounts.with(accounts.of(run), own_items(run, more))
   local missed = accounts.find(account, "missed limit")
-  result.add(page, account, { form = "table", depth = "full", store = run.store,
-    breakdown = more.is_verbose
-      and { spread = results.spread, has_time = true, has_messages = true, has_all_types = true,
-        limits = missed and missed.breakdown and missed.breakdown.limits } or nil,
+  header.add(page, run, not page.is_verbose and HEADER_ROWS or nil)
+  result.add(page, account, { figures = tables_of(page, run), store = run.store,
+    shows_limits = not page.is_verbose,
+    breakdown = page.is_verbose and { spread = run.results.spread, has_time = true,
+      has_messages = true, has_all_types = true,
+      limits = missed and missed.breakdown and missed.breakdown.limits } or nil,
     step = next_step.of(account.next_kind, run.opts,
       { challenge = more.challenge, store = run.store }) })
   return page:text()

@@ -20,7 +20,6 @@ local shrunk = {
       .. "as Raft" },
 }
 
-local COLUMNS = 100 -- the width of a story without source lines, outside a terminal
 local NARROWEST = 40
 
 local function cause_of(found)
@@ -104,29 +103,23 @@ local function why_unfinished(found)
   return nil
 end
 
--- Adds the size of the smallest run. A terminal gets a header like that of `test`.
+-- Adds a header like that of `test`, with the size of the smallest run.
 ---@param page sim.ScreenPage
 ---@param found sim.Shrunk
 ---@param title sim.Title?
 local function add_header(page, found, title)
-  local size = ("%s, %s, %s"):format(format.count(found.nodes, "node"),
-    page.is_terminal and found.faults == 0 and "no faults" or format.count(found.faults, "fault"),
-    page.is_terminal and found.operations == 0 and "no load"
-      or format.count(found.operations, "operation"))
-  if page.is_terminal and title then
+  if title then
     header.add_title(page, title)
   end
   if found["from-seed"] then
     page:paragraph(("Seed %d fails in the same way, and shrinks further."):format(
       found["from-seed"]))
   end
-  if page.is_terminal then
-    page:paragraph("Smallest failing run: " .. size, { color = "dim" })
-    page:rule()
-  else
-    page:paragraph("Smallest failing run found: " .. size .. ".")
-    page:line()
-  end
+  page:paragraph(("Smallest failing run: %s, %s, %s"):format(format.count(found.nodes, "node"),
+    found.faults == 0 and "no faults" or format.count(found.faults, "fault"),
+    found.operations == 0 and "no load" or format.count(found.operations, "operation")),
+    { color = "dim" })
+  page:rule()
 end
 
 --- Returns the text for a shrunk finding.
@@ -137,21 +130,17 @@ end
 ---@return string
 function shrunk.render(found, style, how)
   how = how or {}
-  local page = pages.plain(style)
+  local page = pages.new(style)
   local events = lists.filter(found.story, function(event)
     return how.shows_all or not event["is-folded"]
   end)
   local shows_lines = lists.find(events, function(event) return event.lines end) ~= nil
-  local width = style.width and math.max(style.width, NARROWEST)
-    or shows_lines and layout.COLUMNS or COLUMNS
+  local width = math.max(style.width or layout.COLUMNS, NARROWEST)
   add_header(page, found, how.title)
   lists.append(page.lines, layout.story(events, width, style))
   if #events < #found.story then
     page:paragraph(("Hidden: %s inside the library. --all-messages shows them."):format(
       format.count(#found.story - #events, "event")), { lead = "  ", indent = 4, color = "dim" })
-  end
-  if not page.is_terminal then
-    page:line()
   end
   local step, others = next_step.after_shrinking(found, shows_lines)
   local items = lists.append(shrunk.caveats(found), how.items or {})
@@ -166,8 +155,7 @@ function shrunk.render(found, style, how)
   for _, other in ipairs(others) do
     table.insert(items, { topic = "condition", rows = {}, step = other })
   end
-  result.add(page, accounts.with(accounts.after_story(found.account), items),
-    { form = result.form(page, "signed"), step = step })
+  result.add(page, accounts.with(accounts.after_story(found.account), items), { step = step })
   return page:text()
 end
 

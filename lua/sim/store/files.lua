@@ -67,7 +67,7 @@ return {
       .. program.sim .. " check and " .. program.sim .. " report run those that are Lua",
   },
   { name = "node-logs/ID.log", about = "the node's standard error" },
-  { name = "screen.txt", about = "the text on the screen" },
+  { name = "screen.txt", about = "the result, as `test --verbose` prints it" },
   { name = "results.edn", about = "results.json as Maelstrom writes it" },
   { name = "jepsen.log", about = "the screen, the results, and Maelstrom's verdict line" },
   { name = "history.edn", about = "operations and faults as Maelstrom writes them; a history over "

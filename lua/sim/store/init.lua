@@ -226,7 +226,7 @@ function store.save(run, root, needs_edn)
     ["results.json"] = results.encode(keys.with_record(run)) .. "\n",
     ["history.jsonl"] = history_text(frozen.original(run.history), text_of),
     ["messages.jsonl"] = run.journal, ["drops.jsonl"] = run.drops,
-    ["screen.txt"] = screen.render(run),
+    ["screen.txt"] = screen.render(run, { is_verbose = true }),
   }
   if run.profile then
     texts["profile.txt"] = profile.tables(run.profile)

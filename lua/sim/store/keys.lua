@@ -41,14 +41,22 @@ function keys.results(run)
   return all
 end
 
---- Returns the content of results.json, which --json also prints: the run's results, the keys that
---- summarise the verdict, and the full verdict record.
+--- Returns the content of results.json: the run's results, the keys that summarise the verdict,
+--- and the full verdict record.
 ---@param run sim.Run
 ---@return table
 function keys.with_record(run)
   local all = keys.results(run)
   all[verdicts.KEY] = verdicts.plain(verdicts.of(run))
   return all
+end
+
+--- Returns what --json prints for a run: the content of results.json, the command that repeats the
+--- run, and the folder of its files.
+---@param run sim.Run
+---@return table
+function keys.printed(run)
+  return copy_of(keys.with_record(run), { command = run.command, folder = run.store })
 end
 
 --- Returns a run's key figures, such as messages per operation, plus `valid`. If the verdict is a

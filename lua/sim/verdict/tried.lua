@@ -126,9 +126,10 @@ function tried.add_run(self, verdict, seed, command, is_invalid_in_test)
   end
 end
 
+--- Says which faults had an effect, and in how many seeds.
 ---@param self sim.Tried
 ---@return string[]
-local function fault_lines(self)
+function tried.fault_lines(self)
   local effective = lists.filter(self.faults, effects.has_any)
   local idle = lists.map(self.faults, function(of)
     return not (effects.has_any(of) or effects.stop_only(of)) and of.fault or nil
@@ -181,9 +182,10 @@ end
 ---@param self sim.Tried
 ---@return string[]
 function tried.lines(self)
-  local lines = lists.append(fault_lines(self), lists.map(tried.left_out(self), function(phrase)
-    return ("Not tried: %s."):format(phrase)
-  end))
+  local lines = tried.fault_lines(self)
+  for _, phrase in ipairs(tried.left_out(self)) do
+    table.insert(lines, ("Not tried: %s."):format(phrase))
+  end
   for _, off in ipairs(self["checks-off"]) do
     table.insert(lines, ("Not checked%s: %s, since %s."):format(
       off.seeds and " in " .. format.count(off.seeds, "seed") or "", off.name, off.why))

@@ -93,18 +93,6 @@ function page.in_terminal(commands)
     :format(shell.quote("stty cols 80\n" .. commands))
 end
 
--- These commands show a reader something else than a pipe.
-local HAS_SCREEN = { "test", "challenge", "explore", "compare", "shrink", "check" }
-
-local function needs_terminal(commands)
-  for _, name in ipairs(HAS_SCREEN) do
-    if commands:find("hearsay " .. name .. " ") then
-      return not commands:find("_spec%.lua")
-    end
-  end
-  return false
-end
-
 local function run(commands, prefix)
   return shell.output(("%s{ %s\n} 2>&1 </dev/null"):format(prefix, commands)) .. "\n"
 end
@@ -141,9 +129,6 @@ function page.run(path, translate, update)
       shell.write(folder .. "/" .. block.name, block.text)
     elseif block.language == "sh" then
       commands = translate and translate(block.text) or block.text
-      if not translate and needs_terminal(commands) then
-        commands = page.has_terminal and page.in_terminal(commands) or nil
-      end
     elseif block.language == "" and commands then
       local output = run(commands, prefix)
       local wrong, fixed = compare(block, output)

@@ -3,6 +3,7 @@
 
 local built = dofile("tests/helpers/built.lua")
 local commands = require "sim.commands"
+local json = require "hearsay.json"
 local shell = dofile("tests/helpers/shell.lua")
 
 describe("hearsay, alone in a folder,", function()
@@ -14,13 +15,14 @@ describe("hearsay, alone in a folder,", function()
   end
 
   local function fingerprint(ran)
-    return assert(ran.out:match("Fingerprint +(%x+)"), ran.out .. ran.err)
+    return assert(assert(json.decode(ran.out), ran.err).fingerprint)
   end
 
   -- Runs the same test there and in the clone.
   local function assert_same_run(arguments, environment)
-    local here = sh:run("./sim test " .. arguments .. " --store " .. shell.quote(sh:path("here")))
-    assert.equal(fingerprint(here), fingerprint(hearsay("test " .. arguments, environment)))
+    local test = "test --json " .. arguments
+    local here = sh:run("./sim " .. test .. " --store " .. shell.quote(sh:path("here")))
+    assert.equal(fingerprint(here), fingerprint(hearsay(test, environment)))
   end
 
   setup(function()

@@ -3,6 +3,7 @@
 -- make uninstall.
 
 local built = dofile("tests/helpers/built.lua")
+local json = require "hearsay.json"
 local preamble = dofile("tests/helpers/preamble.lua")
 local shell = dofile("tests/helpers/shell.lua")
 
@@ -115,16 +116,17 @@ describe("make install", function()
   end)
 
   it("runs the bench from anywhere, and prints a command that runs it again", function()
-    local ran = sh:run(hearsay .. " test --time-limit 2 --seed 3 --bin hearsay -- node "
+    local ran = sh:run(hearsay .. " test --json --time-limit 2 --seed 3 --bin hearsay -- node "
       .. "challenges/broadcast_3c.lua", { cwd = sh.folder })
     assert.same({ 0, "" }, { ran.status, ran.err })
-    local again = shell.again(ran.out):match("^hearsay test .*")
+    local results = json.decode(ran.out)
+    local again = results.command:gsub("^hearsay test ", "%0--json ")
     local rerun = sh:run(("PATH=%s:$PATH; %s"):format(quote(prefix .. "/bin"), again),
       { cwd = sh.folder })
-    local fingerprint = "Fingerprint +(%x+)"
-    assert.equal(assert(ran.out:match(fingerprint)), rerun.out:match(fingerprint))
-    assert.equal(ran.out:match(fingerprint), sh:run("./sim test --time-limit 2 --seed 3 --store "
-      .. quote(sh:path("here")) .. " challenges/broadcast_3c.lua").out:match(fingerprint))
+    assert.equal(assert(results.fingerprint), json.decode(rerun.out).fingerprint)
+    local here = sh:run("./sim test --json --time-limit 2 --seed 3 --store "
+      .. quote(sh:path("here")) .. " challenges/broadcast_3c.lua")
+    assert.equal(results.fingerprint, json.decode(here.out).fingerprint)
   end)
 
   it("uses the library inside it, not that of the repository", function()

@@ -215,10 +215,10 @@ class PlaygroundTest(PageCase):
         with tempfile.TemporaryDirectory() as folder:
             for name in ("sim", "lua"):
                 os.symlink(os.path.join(ROOT, name), os.path.join(folder, name))
-            command = 'hearsay() { ./sim "$@"; }; ' + b.run("return window.said")
+            command = 'hearsay() { c=$1; shift; ./sim "$c" --json "$@"; }; ' + b.run("return window.said")
             done = subprocess.run(["sh", "-c", command], cwd=folder, check=True,
                                   stdout=subprocess.PIPE, text=True)
-        self.assertIn(self.shown_fingerprint(), done.stdout)
+        self.assertEqual(self.shown_fingerprint(), json.loads(done.stdout)["fingerprint"])
 
     def test_names_are_completed_from_the_doc_comments(self):
         b = self.open("#step-1")

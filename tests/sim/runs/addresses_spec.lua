@@ -62,7 +62,8 @@ describe("the addresses of a node's values", function()
   end)
 
   spec("are the same on one, two and three threads", function()
-    local command = "./sim explore " .. OPTIONS .. "--time-limit 1 --seeds 12 --threads %d"
+    local command = "./sim explore " .. OPTIONS
+      .. "--time-limit 1 --seeds 12 --verbose --threads %d"
     local one = sh:run(command:format(1))
     assert.matches("12 seeds: .*fingerprint %x+", one.out)
     assert.equal(one.out, sh:run(command:format(2)).out)

@@ -192,10 +192,10 @@ describe("the graph of a script", function()
     assert.equal(2100, bench.valid(script, "--time-limit 5").results.spread["all-ms"]["1"])
     local command = ("./sim test %s --challenge 3b --no-report"):format(script)
     for _ = 1, 2 do
-      local out = sh:run(command .. " --store " .. sh:path("store")).out
+      local out = sh:run(command .. " --verbose --store " .. sh:path("store")).out
       assert.matches("a challenge ignores its latencies", (out:gsub("%s+", " ")))
       assert.is_true(json.decode(sh:read("store/latest/results.json")).spread["all-ms"]["1"] < 10)
-      command = out:gsub("\\\n", ""):match("%./sim test [^\n]*")
+      command = shell.again(out)
     end
   end)
 

@@ -60,8 +60,8 @@ describe("measures", function()
   end)
 
   it("of Raft have the last value of each node, and no mean", function()
-    local ran = sh:run("./sim test challenges/lin_kv.lua --node-count 3 --time-limit 3 --store "
-      .. sh:path("raft"))
+    local ran = sh:run("./sim test challenges/lin_kv.lua --node-count 3 --time-limit 3 --verbose "
+      .. "--store " .. sh:path("raft"))
     assert.matches("\n raft term +1\n", ran.out)
     assert.matches("\n raft role +leader %(n%d%), follower %(n%d, n%d%)\n", ran.out)
     assert.same({ n0 = 1, n1 = 1, n2 = 1 },
@@ -78,7 +78,7 @@ describe("measures", function()
 
   it("of Raft do not pass a new leader's whole log off as a lag", function()
     local ran = sh:run("./sim test challenges/lin_kv.lua --node-count 3 --time-limit 8 --faults "
-      .. "partition:n0@2-5 --store " .. sh:path("lag"))
+      .. "partition:n0@2-5 --verbose --store " .. sh:path("lag"))
     assert.matches("\n Metrics +last sample .*\n raft lag of n0 +0\n", ran.out)
     assert.equal("238 not acknowledged to this leader",
       require("sim.show.measures").last("raft lag of n0", { last = { n1 = 238 } }))
@@ -100,7 +100,7 @@ describe("measures", function()
 
   it("of delivery are left out if the messages hide the values", function()
     local ran = sh:run("./sim test tests/sim/programs/map_set.lua -w g-set --node-count 3 "
-      .. "--time-limit 2 --store " .. sh:path("map"))
+      .. "--time-limit 2 --verbose --store " .. sh:path("map"))
     assert.matches("A value costs", ran.out)
     assert.not_matches("Delivery", ran.out)
   end)

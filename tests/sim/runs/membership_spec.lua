@@ -71,7 +71,7 @@ describe("the workload membership", function()
     local path, store = sh:path("mine.lua"), sh:path("store")
     local command = sh:run("./sim new membership " .. path).out:match("Next:\n%s*([^\n]*)")
     assert.matches("a crash was never noticed", sh:run(command .. " --store " .. store).out)
-    assert.matches("^INVALID: a crash was never noticed.*results.json has the same",
+    assert.matches("INVALID +a crash was never noticed.*results.json has the same",
       sh:run(("./sim check %s/latest"):format(store)).out)
   end)
 
@@ -81,7 +81,7 @@ describe("the workload membership", function()
     it("lets explore find " .. mistake, function()
       local ran = sh:run(("./sim explore %s %s --seeds 100"):format(HEARTBEATS, mistake))
       assert.equal(1, ran.status)
-      assert.matches("INVALID: " .. verdict .. "\n.*after a fix:\n[^\n]*%-%-recovery 60", ran.out)
+      assert.matches("INVALID +" .. verdict .. "\n.*after a fix:.*%-%-recovery 60", ran.out)
     end)
   end
 

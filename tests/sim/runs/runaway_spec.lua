@@ -14,6 +14,11 @@ describe("an endless loop", function()
       quote(sh:path("store")), limits or "", sh:write("script.lua", script), options or ""))
   end
 
+  -- The output of --json without the command and the folder, which differ between equal runs.
+  local function without_names(ran)
+    return (ran.out:gsub('\n  "command": [^\n]*', ""):gsub('\n  "folder": [^\n]*', ""))
+  end
+
   it("in a handler ends the run, also behind a pcall", function()
     local ran = test([[
       local node = require "hearsay"
@@ -99,7 +104,7 @@ describe("an endless loop", function()
       local one, two = run(), run()
       assert.equal(1, one.status)
       assert.matches("over " .. limit .. " instructions without an end", one.out)
-      assert.equal(one.out, two.out)
+      assert.equal(without_names(one), without_names(two))
     end
   end)
 
@@ -120,8 +125,8 @@ describe("an endless loop", function()
     end
     local probed, counted = run(100000000), run(99999999)
     assert.equal(0, probed.status)
-    assert.equal((probed.out:gsub("max%-instructions %d+", "")),
-      (counted.out:gsub("max%-instructions %d+", "")))
+    assert.equal((without_names(probed):gsub("max%-instructions %d+", "")),
+      (without_names(counted):gsub("max%-instructions %d+", "")))
   end)
 
   it("that ends before is left alone, and costs no fingerprint", function()
@@ -137,7 +142,7 @@ describe("an endless loop", function()
     local options = "--json --node-count 1 --time-limit 1 --rate 25"
     local one, two = test(script, options), test(script, options)
     assert.equal(0, one.status)
-    assert.equal(one.out, two.out)
+    assert.equal(without_names(one), without_names(two))
   end)
 end)
 

@@ -21,7 +21,9 @@ for _, run in ipairs(RUNS) do
   for i = 1, 2 do
     texts[i] = shell.output(("%s test %s --time-limit 3 --rate 30 --json --no-report --store %s")
       :format(arg[i], run, shell.quote(sh.folder)))
-    fingerprints[i] = (json.decode(texts[i]) or {}).fingerprint
+    local results = json.decode(texts[i]) or {}
+    results.command, results.folder = nil, nil -- they name the executable and the time
+    texts[i], fingerprints[i] = json.encode(results, true), results.fingerprint
   end
   local is_same = fingerprints[1] ~= nil and texts[1] == texts[2]
   print(("%s %s %s: %s"):format(is_same and "same" or "DIFFERENT", fingerprints[1], fingerprints[2],

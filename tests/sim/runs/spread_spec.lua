@@ -197,7 +197,7 @@ describe("a run names the graph that its messages used:", function()
     it(name, function()
       local run = bench.valid(words, "--node-count 25 --rate 50 --time-limit 3")
       assert.equal(name, run.results.spread.graph.name)
-      local screen = require("sim.show.screen").render(run):gsub(" in a ", " · ")
+      local screen = require("sim.show.screen").render(run, {}):gsub(" in a ", " · ")
       assert.matches("25 nodes · " .. (name == "total" and "fully connected" or name) .. " · ",
         screen, 1, true)
     end)

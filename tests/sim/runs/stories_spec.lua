@@ -2,6 +2,8 @@
 -- Whole screens. Each file stories/NAME.txt has a command, a line "----", and all that the command
 -- prints. With UPDATE=1 the files get the new output; read the difference.
 
+local json = require "hearsay.json"
+local lists = require "sim.base.lists"
 local shell = dofile("tests/helpers/shell.lua")
 
 describe("the screen", function()
@@ -37,6 +39,18 @@ describe("the screen", function()
     assert.not_matches("math.abs", screen)
   end)
 
+  it("of a script's error ends at that error, if no later step shows its effect", function()
+    sh:write("raises.lua", [[
+      local node = require "hearsay"
+      node.on("add", function() error("boom") end)
+      node.on("read", function() return { type = "read_ok", value = 0 } end)]])
+    local story = assert(json.decode((sim("shrink raises.lua -w g-counter --node-count 1 --strict "
+      .. "--time-limit 3 --json")))).story
+    local texts = table.concat(lists.map(story, function(event) return event.text end), "\n")
+    assert.matches("gets add.*boom", texts)
+    assert.not_matches("gets read", texts)
+  end)
+
   it("of a very long story has only the last steps, and says so", function()
     sh:write("longer.lua", 'local node, ticks = require "hearsay", 0\nnode.spawn(function()\n'
       .. ("node.sleep(0.001) ticks = ticks + 1\n"):rep(150)
@@ -61,7 +75,7 @@ describe("the screen", function()
     .. [=[--load '[[1,0,"add",7]]' --faults ]=]
 
   it("of a failed run names a task that died, and so does the log", function()
-    assert.matches("Dead tasks +tries.lua:11: a task died", (sim(DIES .. "partition:n0@0.5-1.5")))
+    assert.matches("Dead tasks: tries.lua:11: a task died", (sim(DIES .. "partition:n0@0.5-1.5")))
     assert.matches("the task ends at tries.lua:11", sh:read("store/latest/node-logs/n0.log"))
   end)
 

@@ -38,6 +38,7 @@ local function results(sim, run, seed, around)
   if type(value) ~= "table" or not value.fingerprint then
     return nil, ("%s: no fingerprint: %s"):format(run, message or text)
   end
+  value.command, value.folder = nil, nil -- they name the executable and the time
   return json.encode(value, true), value.fingerprint
 end
 

@@ -58,7 +58,7 @@ end
 
 --- Whether a section is a command with its output.
 function recording.is_command(section)
-  return section.kind == "terminal" or section.kind == "pipe"
+  return section.kind == "terminal" or section.kind == "export"
 end
 
 --- Makes a temporary folder with the files of a recording, and with the links that a clone has.
@@ -90,7 +90,7 @@ local function stable(output)
 end
 
 --- Runs the command of a section in a folder from recording.open, which it first clears of earlier
---- runs. Returns the output, and the exit status. A pipe gets only standard output.
+--- runs. Returns the output, and the exit status. An export has only standard output.
 -- @param terminal `columns`, and `has_color`; by default 80 columns without colours
 function recording.run(folder, section, terminal)
   terminal = terminal or { columns = 80 }

@@ -6,7 +6,7 @@ local shell = dofile("tests/helpers/shell.lua")
 local rules = {}
 
 local ROWS = 23 -- a terminal has 24 rows, and the prompt takes the last
-local HINT = '^ *Add [-"].* to see '
+local HINT = "^ *Add %-%-.* to see "
 
 local function without_colors(screen)
   return (screen:gsub("\27%[[%d;]*m", ""))
@@ -41,8 +41,11 @@ function rules.too_wide(screen, columns)
   return found
 end
 
---- The lines from the last verdict on fit the terminal.
-function rules.too_long(screen, columns)
+--- The lines from the last verdict on fit the terminal, unless --verbose asks for more.
+function rules.too_long(command, screen, columns)
+  if command:find("--verbose", 1, true) then
+    return {}
+  end
   local rows = 0
   for _, line in ipairs(lines_of(screen)) do
     rows = (is_verdict(line) and 0 or rows) + math.max(1, math.ceil(utf8.len(line) / columns))
@@ -50,10 +53,13 @@ function rules.too_long(screen, columns)
   return { rows > ROWS and ("the closing part takes %d rows"):format(rows) or nil }
 end
 
---- The whole screen of `test` fits a terminal of 80 columns, unless --verbose asks for more.
+--- The whole screen of `test` fits a terminal of 80 columns, unless it would not fit without its
+--- figures either, or its figures explain a missed limit.
 function rules.test_too_long(command, screen, columns)
   local applies = columns == 80 and command:find("^%./sim test [^;|]*$")
-    and not command:find("--verbose", 1, true)
+    and not command:find("--verbose", 1, true) and not screen:find("  too %l+\n")
+  local without_figures = without_colors(screen):gsub("─\n.*─\n", "─\n")
+  applies = applies and #lines_of(without_figures) + 1 <= ROWS -- with the hint
   local rows = #lines_of(screen)
   return { applies and rows > ROWS and ("the screen takes %d rows"):format(rows) or nil }
 end

@@ -5,6 +5,7 @@
 local recording = dofile("tests/sim/screens/recording.lua")
 local rules = dofile("tests/sim/screens/rules.lua")
 local shell = dofile("tests/helpers/shell.lua")
+local lists = require "sim.base.lists"
 local workloads = require "sim.workloads"
 
 local FOLDER = "tests/sim/screens/recorded/"
@@ -21,7 +22,8 @@ local has_terminal = recording.has_terminal()
 local NO_TERMINAL = "needs the program script of util-linux, for a terminal"
 
 local function check_rules(folder, section, screen, columns)
-  for _, found in ipairs({ rules.too_wide(screen, columns), rules.too_long(screen, columns),
+  for _, found in ipairs({ rules.too_wide(screen, columns),
+    rules.too_long(section.words, screen, columns),
     rules.test_too_long(section.words, screen, columns),
     rules.broken_paths(screen, folder.sh.folder), rules.broken_commands(screen, section.text),
     rules.silent_omissions(screen, section.text) }) do
@@ -30,13 +32,18 @@ local function check_rules(folder, section, screen, columns)
   end
 end
 
+local function kinds_of(parsed)
+  return lists.distinct(lists.map(lists.filter(parsed.sections, recording.is_command),
+    function(section) return section.kind end))
+end
+
 for _, file in ipairs(shell.lines(shell.output("ls " .. FOLDER) .. "\n")) do
   local name = file:match("^(.*)%.txt$")
   local parsed = recording.parse(shell.read(FOLDER .. file))
 
   describe(name .. (QUICK[name] and "" or " #slow"), function()
-    for _, kind in ipairs({ "terminal", "pipe" }) do
-      it("in a " .. kind, function()
+    for _, kind in ipairs(kinds_of(parsed)) do
+      it("as recorded under " .. kind, function()
         if kind == "terminal" and not has_terminal then
           return pending(NO_TERMINAL)
         end
@@ -75,6 +82,21 @@ for _, file in ipairs(shell.lines(shell.output("ls " .. FOLDER) .. "\n")) do
     end)
   end)
 end
+
+describe("a pipe", function()
+  for _, name in ipairs({ "echo_wrong", "broadcast_late", "broadcast_edited" }) do
+    it("gets the screens of a terminal for " .. name .. (QUICK[name] and "" or " #slow"), function()
+      local parsed = recording.parse(shell.read(FOLDER .. name .. ".txt"))
+      local folder <close> = recording.open(parsed)
+      for _, section in ipairs(parsed.sections) do
+        if section.kind == "terminal" then
+          local screen, status = recording.run(folder, { kind = "export", words = section.words })
+          assert.equal(section.text, ("%s\n[status %d]"):format(screen, status))
+        end
+      end
+    end)
+  end
+end)
 
 describe("the recordings", function()
   it("have a passing and a failing test of each workload", function()

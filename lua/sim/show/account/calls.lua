@@ -55,9 +55,7 @@ function calls.ignored_cas(judged)
   local is_tied = lists.find(judged.decision.findings, finding.refutes_history)
     and not stale.blamed(judged.run)
   return lists.map(is_tied and judged.run.ignored_cas or {}, function(of)
-    local failed = item("failed cas", "Failed cas", "remark", ignored_cas.describe(of))
-    failed.name = "the failed cas at " .. of.place
-    return failed
+    return item("failed cas", "Failed cas", "remark", ignored_cas.describe(of))
   end)
 end
 

@@ -11,7 +11,6 @@ local planned = require "sim.record.planned"
 ---@class (exact) sim.Figure
 ---@field key string the figure's identifier, such as "median"
 ---@field name string its name for people, such as "median stable latency"
----@field label string its name in the tables that scripts read
 ---@field value number
 ---@field text string the value as text, without its unit
 ---@field unit string the unit with a space before it, or an empty string
@@ -52,7 +51,7 @@ function figures.judged(numbers, task)
   local _, rows, author = challenges.judge(task or {}, numbers)
   return lists.map(rows, function(row)
     local remark = row.key == "servers" and "too many" or "too slow"
-    return { key = row.key, name = row.name, label = row.label, value = numbers[row.key],
+    return { key = row.key, name = row.name, value = numbers[row.key],
       text = row.value, unit = row.unit, limit = row.limit, published = row.published,
       remark = row.is_met == false and remark or nil }
   end), author
@@ -68,7 +67,7 @@ local function delivery(run)
   if not median or run.opts.node_count == 1 then
     return nil
   end
-  return { key = "delivery", name = "median time to all nodes", label = "all nodes, median ms",
+  return { key = "delivery", name = "median time to all nodes",
     value = median, text = format.milliseconds(median), unit = " ms" }
 end
 
@@ -79,7 +78,7 @@ end
 function figures.successes(run)
   local counts = run.results.stats
   local tried = counts.count - #lists.filter(frozen.original(run.history), planned.is_failure)
-  return { key = "ok", name = "successful operations", label = "operations ok", unit = "",
+  return { key = "ok", name = "successful operations", unit = "",
     value = counts["ok-count"] / math.max(1, tried),
     text = ("%s of %s"):format(format.whole(counts["ok-count"]), format.whole(tried)) }
 end

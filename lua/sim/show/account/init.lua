@@ -27,7 +27,7 @@ local sources = require "sim.nemesis.sources"
 ---@field kind string a code for the reason; lua/docs/results.md lists them
 ---@field headline string the reason, in one line
 ---@field short_headline string? the headline for a screen whose table shows the missed limits
----@field defect_headline string? the headline for a terminal, if the run is valid but has a defect.
+---@field defect_headline string? the headline for a screen, if the run is valid but has a defect.
 ---   It begins with the defect
 ---@field overlooked string? a sentence that says so if the checker overlooks why the run fails
 ---@field is_qualified boolean? true if the headline continues the word VALID, as in "VALID in
@@ -145,6 +145,19 @@ function accounts.focused(account)
     return not (order.entry(item.topic).is_incidental
       or item.qualifies_pass and account.valid == false)
   end)
+end
+
+--- Returns a copy of an account for a command that does not take the options of a run. The options
+--- that its remedies name are then followed by a command that takes them.
+---@param account sim.Account
+---@param command string? the `test` command that repeats the run; nil if there is none
+---@return sim.Account
+function accounts.with_rerun(account, command)
+  local remedies = lists.filter(account.items, function(item) return item.role == "remedy" end)
+  local step = command and next_step.recorded("Try that with this command", command)
+  return copy_of(account, { items = lists.map(account.items, function(item)
+    return item == remedies[#remedies] and copy_of(item, { step = step }) or item
+  end) })
 end
 
 --- Returns a copy of an account with only the items that its story may quote.

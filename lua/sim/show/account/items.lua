@@ -19,10 +19,9 @@ local misreads = require "sim.diagnosis.misreads"
 ---@field qualifies_pass true? true if the item only says that a pass proves less than it seems to
 ---@field is_direct true? true for the symptom from which the others follow
 ---@field rows sim.Row[] the item in sentences; only the first row has a label
----@field name string? what a screen calls the item if it has no room for it; default: its topic's
 ---@field phrase string? the item's finding in a few words
 ---@field short_phrase string? the same without figures, for a screen whose table has them
----@field known sim.KnownCause? what a terminal shows below the headline, in place of the rows
+---@field known sim.KnownCause? what a screen shows below the headline, in place of the rows
 ---@field timeline sim.LossTimeline? what a screen shows in place of the rows
 ---@field breakdown sim.Breakdown? the tables that explain a missed limit
 ---@field lines string[]? lines that keep their indentation, shown after the rows

@@ -65,16 +65,15 @@ local lists = require "sim.base.lists"
 ---@class (exact) sim.TopicEntry
 ---@field topic sim.Topic
 ---@field role sim.ItemRole
----@field explains sim.Topic[]? the topics that add nothing once this topic is shown. A screen that
----   is short of rows leaves them out, but pipes and the report keep them
+---@field explains sim.Topic[]? the topics that add nothing once this topic is shown. Only --verbose
+---   and the report show them
 ---@field after_pass "warning"|"hint"|nil how `challenge` prints this topic after a run that
 ---   passes. A "warning" is listed with the run's doubt if it has one, and otherwise like a "hint"
 ---@field follows_story boolean? true if a story does not tell this topic, so it is shown after one
----@field name string? what a screen calls the item if it has no room for it; default: its role
 ---@field keeps_symptoms boolean? true for a cause that may have nothing to do with the symptoms
 ---@field is_vague boolean? true for a symptom that only says that an operation has failed
----@field is_incidental boolean? true if it never helps to explain a failure. A terminal then leaves
----   it to the report, and `challenge` and `watch` always do
+---@field is_incidental boolean? true if it never helps to explain a failure. A screen then leaves
+---   it to --verbose and the report
 
 local order = {}
 
@@ -113,7 +112,7 @@ local TOPICS = {
   { topic = "journal", role = "warning", is_incidental = true },
   { topic = "difference", role = "warning" },
   { topic = "stack", role = "warning" },
-  { topic = "condition", role = "warning", follows_story = true, name = "notes" },
+  { topic = "condition", role = "warning", follows_story = true },
   { topic = "leniency", role = "warning", after_pass = "hint" },
   { topic = "remedy", role = "remedy", follows_story = true },
   { topic = "output", role = "note" },
@@ -122,8 +121,8 @@ local TOPICS = {
   { topic = "dead tasks", role = "note" },
   { topic = "unfinished", role = "note", after_pass = "hint" },
   { topic = "pending", role = "note", follows_story = true },
-  { topic = "failed cas", role = "note", follows_story = true, name = "the failed cas" },
-  { topic = "time-outs", role = "note", follows_story = true, name = "the time-outs" },
+  { topic = "failed cas", role = "note", follows_story = true },
+  { topic = "time-outs", role = "note", follows_story = true },
   { topic = "mute nodes", role = "note" },
   { topic = "waited", role = "note" },
   { topic = "remark", role = "note" },
@@ -176,7 +175,7 @@ function order.arrange(items)
   return arranged
 end
 
---- Chooses the one symptom that a terminal shows below a cause: the symptom from which the others
+--- Chooses the one symptom that a screen shows below a cause: the symptom from which the others
 --- follow, or else the first that is not vague. Returns the other symptoms. There are none if no
 --- cause is known, since any symptom may then be the clue.
 ---@param items sim.AccountItem[] arranged items

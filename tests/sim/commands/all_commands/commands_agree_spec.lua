@@ -59,7 +59,8 @@ describe("one judge:", function()
     local row = data_of("compare --seeds 1", options)[1]
     local compared = row[(verdict.faults[1] and "fault_" or "") .. KEY]
     assert.same({ kind, kind }, { verdict.kind, compared.kind }, command)
-    assert.matches(verdict.headline, watch_once(options), 1, true)
+    -- The table of `watch` has the figures that follow a colon in the headline.
+    assert.matches(verdict.headline:match("^[^:]*"), shell.flat(watch_once(options)), 1, true)
     local listed = list_runs(sh:path("store"))[1]
     local lead = verdict.valid == true and verdict.mark ~= "VALID" and "Valid " or ""
     assert.same({ verdict.mark, lead .. verdict.headline }, { listed.verdict, listed.text })
@@ -101,6 +102,26 @@ describe("one judge:", function()
     assert.equal("late", explore(path, "--seeds 1").failures[1].shrunk[KEY].kind)
   end)
 
+  it("challenge and check name a command that takes the option of their remedy", function()
+    sh:write("late.lua", LATE)
+    sh:run(("ln -sf %s/sim ."):format(shell.quote(sh.root)), { cwd = sh.folder })
+    for _, words in ipairs({ "challenge 3b late.lua --seeds 1",
+      "test late.lua --challenge 3b >/dev/null; ./sim check" }) do
+      local out = sh:run("./sim " .. words, { cwd = sh.folder }).out:gsub("\\\n", "")
+      local option = shell.flat(out):match("add (%-%-quiet%-time %d+)")
+      local command = out:match("Try that with this command:%s+([^\n]*)")
+      assert.equal(0, sh:run(command .. " " .. option, { cwd = sh.folder }).status, command)
+    end
+  end)
+
+  it("shrink --json has the smallest run, or only a verdict if nothing fails", function()
+    local found, status = data_of("shrink", sh:write("once.lua", ONCE) .. " --challenge 3c")
+    assert.same({ 1, 2, found[KEY].kind }, { status, found.nodes, kind_of(found.command) })
+    found, status = data_of("shrink", "once.lua --time-limit 2")
+    assert.same({ 0, "VALID" }, { status, found[KEY].mark })
+    assert.is_nil(found.story)
+  end)
+
   it("of a back-off, the wait at the final read is listed", function()
     sh:write("grows.lua", BROADCAST:format("", [[node.on_init(function() node.spawn(function()
       for round = 1, 3 do
@@ -108,7 +129,7 @@ describe("one judge:", function()
         for _, id in ipairs(node.peers) do tell(id, values) end
       end end) end)]]))
     assert.matches("values arrived only.*grows.lua:14: a task waiting up to 7.%d+ s more",
-      sim("test --no-report grows.lua --time-limit 2").out)
+      shell.flat(sim("test --no-report grows.lua --time-limit 2").out))
   end)
 
   it("the keys of a late run stay Maelstrom's", function()

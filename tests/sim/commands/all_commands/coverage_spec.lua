@@ -79,14 +79,14 @@ describe("what was tried", function()
     local net, drop = at:stored("results.json").net.servers, record().faults[1]
     assert.same({ 1, "INVALID", "history" }, { ran.status, record().mark, record().kind })
     assert.same({ "drop", net["send-count"] - net["recv-count"] }, { drop.fault, drop.effects })
-    assert.matches(("Effects drop lost %d messages"):format(drop.effects), ran.text)
+    assert.matches(("Faults: drop lost %d messages"):format(drop.effects), ran.text)
   end)
 
   it("names every idle fault, and marks its windows", function()
     local ran = sim("test challenges/echo_1.lua --time-limit 2 --adversary delay --no-report "
-      .. "--faults partition:n1@0-1")
-    assert.matches("Idle faults 2, starting with partition: no effect.* Also without effect: delay",
-      ran.text)
+      .. "--faults partition:n1@0-1 --verbose")
+    assert.matches("Idle faults: 2, starting with partition: no effect.* Also without effect: "
+      .. "delay", ran.text)
     assert.matches("n1 | n2 n3 n4 n5 (no effect)", ran.text, 1, true)
   end)
 
@@ -94,13 +94,14 @@ describe("what was tried", function()
     local ran = sim("test away.lua -w g-counter --node-count 1 --time-limit 2 --no-report")
     assert.same({ 0, "DOUBT", "no final read" }, { ran.status, record().mark, record().kind })
     assert.matches("! WARNING VALID in Maelstrom, but no final read succeeded", ran.text)
-    assert.matches("^! WARNING: VALID in Maelstrom, but", sim("check").out)
+    assert.matches("! WARNING +VALID in Maelstrom, but", sim("check").out)
     local search = sim("explore away.lua -w g-counter --node-count 1 --time-limit 2 --seeds 3 "
       .. "--nemesis skew from=5 to=90")
     assert.equal(2, search.status)
-    assert.matches("Unknown in 3 seeds, first in seed 1: no final read", search.text)
+    assert.matches("Not judged 3 seeds, such as seed 1: no final read", search.text)
     assert.not_matches("stopped answering", search.text) -- it answers again under --recovery
-    local again = sim(search.out:match("To repeat seed 1:\n  %S+ ([^\n]+)") .. " --no-report")
+    local again = sim(search.out:gsub("\\\n", ""):match("To repeat seed 1:%s+%S+ ([^\n]+)")
+      .. " --no-report")
     assert.matches("no final read succeeded", again.text)
   end)
 
@@ -121,17 +122,17 @@ describe("what was tried", function()
   it("says that --recovery is off without a majority", function()
     local ran = sim("test challenges/echo_1.lua --node-count 2 --faults crash:n1@1-2 --recovery 5 "
       .. "--time-limit 2 --no-report")
-    assert.matches("Checks off %-%-recovery: no node has to answer", ran.text)
+    assert.matches("Checks off: %-%-recovery: no node has to answer", ran.text)
     assert.equal("--recovery", record()["checks-off"][1].name)
   end)
 
   it("ends a search with the faults that struck, and those that it left out", function()
-    local line = "explore challenges/broadcast_3c.lua --seeds 32 --without skew "
+    local line = "explore challenges/broadcast_3c.lua --seeds 32 --without skew --verbose "
     local ran, totals = sim(line .. "--junit j.xml"), json.decode(sim(line .. "--json").out)
     for _, text in ipairs({ ran.text, at.sh:read("j.xml") }) do
       assert.matches("Faults with an effect: [^.]*partition in %d+", text)
-      assert.matches("Not tried: kill, slow%-disk %(the nodes saved nothing on a disk; ", text)
-      assert.matches("Not tried: skew, stutter %(excluded by %-%-without%)", text)
+      assert.matches("Not tried:? kill, slow%-disk %(the nodes saved nothing on a disk; ", text)
+      assert.matches(" skew, stutter %(excluded by %-%-without%)", text)
     end
     assert.same({ "VALID", "kill" },
       { totals["verdict-record"].mark, totals.tried["left-out"][1].name })
@@ -169,13 +170,13 @@ describe("what was tried", function()
 
   it("doubts a search of mostly unknown seeds", function()
     local line = "explore challenges/broadcast_3c.lua --rate 0 --seeds 3"
-    assert.matches("Unknown in 3 seeds, first in seed 1: ", sim(line).text)
+    assert.matches("Not judged 3 seeds, such as seed 1: ", sim(line).text)
     at.sh:write("unknown.json", sim(line .. " --json").out)
     local totals = json.decode(at.sh:read("unknown.json"))
     totals["valid-count"], totals["unknown-count"] = 1, 2
     at.sh:write("unknown.json", json.encode(totals))
     local merged = sim("explore --merge unknown.json --markdown m.md")
-    assert.matches("! No failure, but 2 of 3 seeds could not be judged", merged.text)
+    assert.matches("! WARNING No failure, but 2 of 3 seeds could not be judged", merged.text)
     assert.matches("! passed, with warnings", at.sh:read("m.md"))
   end)
 
@@ -187,9 +188,9 @@ describe("what was tried", function()
     table.insert(good.options, "--markdown b.md") -- as 0.4.0 wrote it
     at.sh:write("bad.json", json.encode(good))
     assert.equal(0, sim("explore --merge good.json").status)
-    local merged = sim("explore bad.json --merge good.json")
+    local merged = sim("explore bad.json --merge good.json --verbose")
     assert.same({ 1, "" }, { merged.status, merged.err })
-    assert.matches("^2 seeds: 1 valid, 1 invalid", merged.out)
+    assert.matches("2 seeds: 1 valid, 1 invalid", merged.out)
     assert.matches("once.lua does not run", sim("explore once.lua --merge good.json").err)
   end)
 

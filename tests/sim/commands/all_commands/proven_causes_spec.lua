@@ -112,7 +112,7 @@ describe("the mark", function()
     for _, command in ipairs({ "test", "test --strict", "compare --seeds 1" }) do
       assert.same({ "DOUBT", "hung", 0 }, (outcome(command, "hangs.lua --time-limit 30")))
     end
-    assert.matches("^! WARNING", sim("check").out)
+    assert.matches("\n ! WARNING", sim("check").out)
   end)
 
   it("of requests that mostly fail without faults is !", function()

@@ -54,7 +54,7 @@ describe("in a terminal", function()
     local search = "./sim explore challenges/echo_1.lua --seeds 2 --time-limit 1"
     assert.matches("of 2 seeds[^\n]*\27%[K", (run("", search .. " >out.txt")))
     local piped = run("", search .. " | cat")
-    assert.matches("2 seeds: 2 valid", piped)
+    assert.matches(" 2 seeds.*No failure", piped)
     assert.not_matches("\27", piped)
   end)
 

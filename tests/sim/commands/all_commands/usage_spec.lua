@@ -59,7 +59,7 @@ describe("./sim", function()
       local ran = sh:run("./sim " .. arguments)
       assert.same({ case[1], "" }, { ran.status, ran.out })
       assert.equal("hearsay: " .. case[2], ran.err:sub(1, #case[2] + 9))
-      assert.equal(1, #shell.lines(ran.err))
+      assert.equal(1, #shell.lines((ran.err:gsub("To run it again whenever you save:.*", ""))))
     end)
   end
 
@@ -68,7 +68,8 @@ describe("./sim", function()
     for _, command in ipairs({ "test", "explore", "shrink", "replay", "compare" }) do
       local ran = sh:run(("./sim %s --bin %s"):format(command, script))
       assert.same({ 255, "" }, { ran.status, ran.out })
-      assert.matches("^hearsay: [^\n]*fails.lua:1: oh no\n$", ran.err)
+      assert.matches("^hearsay: [^\n]*fails.lua:1: oh no\n$",
+        (ran.err:gsub("To run it again whenever you save:.*", "")))
     end
   end)
 end)

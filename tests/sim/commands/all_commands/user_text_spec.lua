@@ -1,6 +1,7 @@
 -- #full
 -- Users' text stays text in all that ./sim and ./node print.
 
+local json = require "hearsay.json"
 local shell = dofile("tests/helpers/shell.lua")
 
 local quote = shell.quote
@@ -55,9 +56,9 @@ describe("users' text", function()
   it("is quoted in the command that repeats a run", function()
     for _, name in ipairs({ "it's $x.lua", 'a "b" `c` -d.lua', "\27[2J\n.lua", "a=b.lua" }) do
       local path = quote(sh:write(name, shell.read("challenges/echo_1.lua")))
-      local ran = sh:run("./sim test --time-limit 1 " .. path .. store)
+      local ran = sh:run("./sim test --json --time-limit 1 " .. path .. store)
       assert.equal(0, ran.status, ran.err)
-      assert.equal(0, sh:run(ran.out:match("(%./sim test .-[^\\])\n") .. store).status, name)
+      assert.equal(0, sh:run(json.decode(ran.out).command .. store).status, name)
     end
   end)
 

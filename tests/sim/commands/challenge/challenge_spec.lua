@@ -23,9 +23,9 @@ describe("./sim challenge", function()
     assert.matches("\n  ./sim explore %-%-challenge 3d challenges/broadcast_3d.lua\n$", ran.out)
     ran = challenge("3e challenges/broadcast_3d.lua window=3 --seeds 1")
     assert.equal(1, ran.status)
-    assert.matches("^ ✘ 3e .* max ms +✘ %d,%d+ +2,000 ", ran.out)
-    local again = ran.out:match("\n  (%./sim test .*)$"):gsub(" \\\n +", " ")
-    assert.matches("^./sim test %-%-open %S+_3d.lua window=3 %-%-challenge 3e .*\n$", again)
+    assert.matches("^ ✘ 3e .* maximum stable latency +✘ %d,%d+ ms +2,000 ms ", ran.out)
+    local again = shell.next_command(ran.out)
+    assert.matches("^./sim test %-%-open %S+_3d.lua window=3 %-%-challenge 3e ", again)
     ran = challenge("")
     assert.matches("\n 3c +Broadcast through partitions\n 3d .* passed by "
       .. "challenges/broadcast_3d.lua\n 3e .* not passed by challenges/broadcast_3d.lua\n", ran.out)
@@ -55,7 +55,7 @@ describe("./sim challenge", function()
       verdicts[#verdicts + 1] = name .. mark
     end
     assert.same({ "3a✔", "3b✔", "3c✘", "3d✘", "3e✘" }, verdicts)
-    assert.matches("\n +INVALID: %d+ values lost\n", ran.out)
+    assert.matches("\n +✘ INVALID: %d+ values lost\n", ran.out)
   end)
 
   it("fails a script whose errors no client sees", function()
@@ -66,7 +66,7 @@ describe("./sim challenge", function()
         return { type = "echo_ok", echo = msg.body.echo }
       end)
     ]])
-    assert.matches("^ ✘ 1  Echo\n +0 of 10 seeds passed.*\n +seed 1: INVALID: "
+    assert.matches("^ ✘ 1  Echo\n +0 of 10 seeds passed.*\n +✘ seed 1: INVALID: "
       .. "script error on n0: late.lua:3: too late\n", challenge("1 late.lua").out)
   end)
 
@@ -106,7 +106,7 @@ describe("./sim challenge", function()
       result.runs[1].passed })
     local ran = challenge("echo moody.lua")
     assert.matches(("^ ✘ 1  Echo\n +%d of 10 seeds passed"):format(result["passed-count"]), ran.out)
-    assert.equal(1, again(ran.out:match("\n  (%./sim shrink .*)\n$")).status)
+    assert.equal(1, again(shell.next_command(ran.out)).status)
     local one = graded("1 moody.lua --seed 7 --seeds 1")
     assert.same({ 1, 7, result.runs[7].passed }, { #one.runs, one.runs[1].seed, one.passed })
   end)
@@ -123,7 +123,7 @@ describe("./sim challenge", function()
     assert.same({ 0, "hung" }, { status, result.doubts[1].kind })
     local last = result.doubts[#result.doubts]
     assert.equal("only 2 of 4 operations ok", last.text)
-    assert.matches("2 of 4 operations ok", again(last.command).out)
+    assert.matches("successful operations +2 of 4", again(last.command).out)
     assert.matches("^ 1 +Echo +passed, with warnings, by lazy.lua\n", challenge("").out)
   end)
 

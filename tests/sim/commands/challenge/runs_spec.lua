@@ -93,7 +93,7 @@ describe("the runs of a challenge", function()
   it("tell a later seed's failure once, after a pass that is only provisional", function()
     sh:write("mine.lua", star({ TRIES = "12" }))
     local ran = sim("challenge 3 mine.lua --seeds 4 --for 0.001 --threads 1")
-    assert.matches("%. 3d [^\n]*provisional.* ✘ 3d [^\n]*with partitions[^\n]*lost", ran.err)
+    assert.matches("%. 3d [^\n]*provisional.* ✘ 3d [^\n]*with partitions[^✘]*lost", ran.err)
     assert.not_matches("✔", ran.err)
     ran = sim("challenge 3c mine.lua --seeds 10 --threads 1")
     assert.matches("^ ✘ 3c [^\n]*: seed %d: [^\n]*lost\n[^✘]*$", ran.err)
@@ -119,7 +119,7 @@ end)]])
   end)
 
   it("tell a doubt of the light run", function()
-    assert.matches("! 6b [^\n]*tenth of the challenge's rate[^\n]*nodes differ",
+    assert.matches("! 6b [^\n]*tenth of the challenge's rate.*nodes differ",
       sim("challenge 6b challenges/txn_6a.lua --seeds 1").err)
   end)
 

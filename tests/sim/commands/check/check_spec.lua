@@ -1,10 +1,16 @@
 -- #full
 -- ./sim check on histories that come without their run.
 
+local json = require "hearsay.json"
 local shell = dofile("tests/helpers/shell.lua")
 
 describe("./sim check", function()
   local sh = shell.open(teardown)
+
+  local function verdict_of(ran)
+    local record = assert(json.decode(ran.out), ran.err)["verdict-record"]
+    return record.mark .. " " .. record.headline
+  end
 
   local function check(text, options)
     sh:write("history.edn", text)
@@ -23,10 +29,10 @@ describe("./sim check", function()
       assert.equal(case[2] or 0, sh:run(("./sim test challenges/%s --node-count 3 --rate 30 "
         .. "--time-limit 4 --no-report --store %s"):format(case[1]:gsub("^%S+", "%0.lua"), store))
         .status)
-      local whole = sh:run("./sim check " .. store).out:match("[^\n]*")
+      local whole = verdict_of(sh:run("./sim check --json " .. store))
       for _, name in ipairs({ "history.edn", "history.jsonl" }) do
-        local ran = sh:run(("./sim check %s/latest/%s"):format(store, name))
-        assert.same({ whole, case[2] or 0 }, { ran.out:match("[^\n]*"), ran.status }, ran.err)
+        local ran = sh:run(("./sim check --json %s/latest/%s"):format(store, name))
+        assert.same({ whole, case[2] or 0 }, { verdict_of(ran), ran.status }, ran.err)
       end
     end)
   end
@@ -41,7 +47,7 @@ describe("./sim check", function()
       local ran = check(text:format(1))
       assert.equal(0, ran.status, ran.err)
       assert.matches("it has no times, so each line counts as 1 ms", ran.err)
-      assert.matches("^INVALID: 1 key is not linearizable", check(text:format(2)).out)
+      assert.matches("INVALID +1 key is not linearizable", check(text:format(2)).out)
     end
     assert.matches("line 3: ", check(events[1] .. "\n\n{oops\n").err)
     assert.matches('line 1: :type is "call"', check((events[1]:gsub("invoke", "call"))).err)
@@ -59,7 +65,7 @@ describe("./sim check", function()
     local ran = check(text:format(3))
     assert.equal(0, ran.status, ran.err)
     assert.matches("No success: no cas", ran.out)
-    assert.matches("^INVALID: 1 key is not linearizable", check(text:format(4)).out)
+    assert.matches("INVALID +1 key is not linearizable", check(text:format(4)).out)
   end)
 
   it("takes the consistency models from the option, or from Maelstrom's log", function()
@@ -67,9 +73,9 @@ describe("./sim check", function()
       {:type :invoke :value [[:append :x 1]]} {:type :ok :value [[:append :x 1]]}
       {:type :invoke :process 1 :value [[:r :x nil]]} {:type :ok :process 1 :value [[:r :x []]]}
       {:type :invoke :value [[:r :x nil]]} {:type :ok :value [[:r :x [1]]]}]=]
-    assert.matches("^INVALID: G%-single%-realtime", check(stale).out)
+    assert.matches("INVALID +G%-single%-realtime", check(stale).out)
     assert.equal(0, check(stale, "--consistency-models serializable").status)
-    assert.matches("\nNot checked: [^\n]* 1SR forbids",
+    assert.matches("\n Not checked: .* 1SR%s+forbids",
       check(stale, "--consistency-models 1SR").out)
     sh:write("jepsen.log", "INFO Command line:\nlein run test --consistency-models serializable\n")
     local ran = sh:run("./sim check " .. sh:path(""))
@@ -113,7 +119,7 @@ describe("./sim check", function()
       local ran = check_logged("-w g-counter --availability total")
       assert.equal(1, ran.status, ran.err)
       assert.matches("2 operations of g%-counter", ran.err)
-      assert.matches("^INVALID: .*availability", ran.out)
+      assert.matches("INVALID +.*availability", ran.out)
     end)
   end)
 
@@ -130,14 +136,14 @@ describe("./sim check", function()
       edn("0 add 1 | ok 1", "0 add 2 | fail 2", "1 read nil | ok #{1 2}"),
     }) do
       local lenient = check(text, "--no-strict")
-      assert.matches("^! WARNING", lenient.out)
+      assert.matches("\n ! WARNING", lenient.out)
       assert.same({ 0, 1, 1 },
         { lenient.status, check(text).status, check(text, "--strict").status })
     end
   end)
 
   it("doubts a counter that nobody read in the end", function()
-    assert.matches("^! WARNING", check(edn("1 read nil | ok 0", "0 add 1 | ok 1")).out)
+    assert.matches("\n ! WARNING", check(edn("1 read nil | ok 0", "0 add 1 | ok 1")).out)
   end)
 
   it("judges processes that have names", function()
@@ -146,7 +152,7 @@ describe("./sim check", function()
   end)
 
   it("shows the read that used up a cas of unknown outcome", function()
-    assert.matches("lead to this contradiction: .*process 2's read of 3",
+    assert.matches("lead to this%s+contradiction:.*process%s+2's%s+read%s+of%s+3",
       check(edn("1 cas [4 3] | info [4 3]", "0 write 4 | ok 4", "2 read nil | ok 3",
         "0 write 4 | ok 4", "3 read nil | ok 3")).out)
   end)

@@ -33,6 +33,6 @@ describe("./sim check of a history without the results of final polls", function
   end)
 
   it("still judges the rest", function()
-    assert.matches("INVALID: 1 offset with several messages", check(0).out)
+    assert.matches("INVALID +1 offset with several messages", check(0).out)
   end)
 end)

@@ -11,7 +11,7 @@ describe("a story", function()
   it("shows the late accept of a Paxos that keeps its promise, in a few operations", function()
     local ran = at:run("./sim explore " .. PAXOS .. " bug=accept_keeps_promise --seed 150 "
       .. "--seeds 1000")
-    assert.is_true(tonumber(ran.text:match("(%d+) operations%. ")) <= 5, ran.out)
+    assert.is_true(tonumber(ran.text:match("faults?, (%d+) operations ")) <= 5, ran.out)
     assert.matches("gets the late accept {ballot=%d+", ran.text)
     at:check_regression_test(ran, "accept_keeps_promise", "none")
     assert.is_true(#at:run(desk.printed(ran)).out > 0)
@@ -84,7 +84,8 @@ describe("./sim explore", function()
   local at = desk.open(teardown)
 
   it("fits its runs to a Raft with an election time-out of 3 s", function()
-    local ran = at:run("./sim explore challenges/lin_kv.lua election=3 --seed 20 --seeds 12")
+    local ran = at:run("./sim explore challenges/lin_kv.lua election=3 --seed 20 --seeds 12 "
+      .. "--verbose")
     assert.matches("[34]%.%d s to recover from losing n0%. So loads and faults last [45]", ran.text)
     assert.matches("12 seeds: 12 valid", ran.text)
   end)
@@ -96,7 +97,7 @@ describe("./sim explore", function()
         if node.now() < began + 20 then return nil, errors.new("temporarily_unavailable") end
         return { type = "generate_ok", id = msg.src .. " " .. msg.body.msg_id }
       end)]])
-    local ran = at:run("./sim explore late.lua --seeds 5")
+    local ran = at:run("./sim explore late.lua --seeds 5 --verbose")
     assert.matches("each run warms up for 2%d s", ran.text)
     assert.matches("5 seeds: 5 valid", ran.text)
   end)

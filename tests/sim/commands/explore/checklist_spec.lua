@@ -3,6 +3,7 @@
 
 local desk = dofile("tests/sim/findings/verdicts/workspace.lua")
 local json = require "hearsay.json"
+local shell = dofile("tests/helpers/shell.lua")
 
 local FILES = {
   ["seldom.lua"] = [[local node = require "hearsay"
@@ -80,21 +81,21 @@ describe("a search", function()
   end
 
   it("shows its checklist on the screen and in JUnit", function()
-    local ran = at:run(GOSSIP .. "--seeds 32 --junit j.xml")
+    local ran = at:run(GOSSIP .. "--seeds 32 --verbose --junit j.xml")
     for _, text in ipairs({ ran.out, at.sh:read("j.xml") }) do
-      assert.matches("Faults tried:\n        cut off  pause  clock\n"
-        .. " nodes     ✔       ✔      0\n", text, 1, true)
+      assert.matches("Faults tried: partition pause wrong clock nodes ✔ ✔ 0 ", shell.flat(text),
+        1, true)
     end
-    assert.matches("✔ No failure in 32 seeds, with up to 12 nodes and 3,%d+ operations", ran.out)
+    assert.matches("up to 12 nodes.*✔ VALID +No failure in 32 seeds", ran.out)
   end)
 
   it("cuts off nodes that talk only every few seconds", function()
-    assert.matches("cut off pause", at:run("./sim explore seldom.lua --seeds 2").text)
+    assert.matches("partition pause", at:run("./sim explore seldom.lua --seeds 2 --verbose").text)
   end)
 
   it("gives the clock its ✔ only if the program reads it", function()
-    local ran = at:run("./sim explore challenges/unique_ids_2.lua --seeds 40")
-    assert.matches("pause clock nodes ✔ ✔ .* ✔ No failure", ran.text)
+    local ran = at:run("./sim explore challenges/unique_ids_2.lua --seeds 40 --verbose")
+    assert.matches("pause wrong clock nodes ✔ ✔ .* ✔ VALID No failure", ran.text)
   end)
 
   it("says what it has not tried in place of ✔, and keeps status 0", function()
@@ -136,7 +137,8 @@ describe("a search", function()
 
   it("shows a cell of which only some runs struck", function()
     assert.matches("nodes (✔) ✔ 0 0 no effect (✔) only some of its runs had an effect",
-      at:run("./sim explore challenges/broadcast_3e.lua window=4 --seeds 32").text, 1, true)
+      at:run("./sim explore challenges/broadcast_3e.lua window=4 --seeds 32 --verbose").text,
+      1, true)
   end)
 
   it("has one mark for a challenge whose program cannot run", function()
@@ -157,7 +159,7 @@ describe("a search", function()
 
   it("is not ✔ if a fault of --also never struck, and does not ask for it again", function()
     local ran = at:run("./sim explore challenges/echo_1.lua --also kill,disk-error --seeds 34")
-    assert.matches("! No failure in 34 seeds, but disk%-error had no effect", ran.text)
+    assert.matches("! WARNING No failure, but disk%-error had no effect", ran.text)
     assert.not_matches("add %-%-also", ran.text)
   end)
 

@@ -30,34 +30,36 @@ describe("./sim explore", function()
   end
 
   it("prints its totals and what it tried when all is well", function()
-    local ran = sh:run("./sim explore challenges/unique_ids_2.lua --seeds 20")
-    assert.same({ 0, "" }, { ran.status, (ran.err:gsub("%d+ of 20 seeds[^\n]*\n", "")) })
-    assert.matches("^20 seeds: 20 valid, 0 invalid, 0 unknown; %d+ operations, %d+ messages; "
-      .. "fingerprint %x+\n.*\n! No failure in 20 seeds, but not tried", ran.out)
-    assert.matches("Not tried: loss, churn, crash, zero-tail, disk-error, full-disk, flip-bit, "
-      .. "cut-file, new-disk, low-memory, drift (off by default; add them with --also).",
-      (ran.out:gsub("%s+", " ")), 1, true)
+    local ran = sh:run("./sim explore challenges/unique_ids_2.lua --seeds 20 --verbose")
+    local errors = ran.err:gsub("%d+ of 20 seeds[^\n]*\n", "")
+      :gsub("^Note: the search kills.-\n", "")
+    assert.same({ 0, "" }, { ran.status, errors })
+    assert.matches("20 seeds: 20 valid, 0 invalid, 0 unknown [%d,]+ operations · [%d,]+ messages · "
+      .. "fingerprint %x+ .* ! WARNING No failure, but 20 seeds could not", shell.flat(ran.out))
+    assert.matches("loss (also at services), churn, crash, zero-tail, disk-error, full-disk, "
+      .. "flip-bit, cut-file, new-disk, low-memory, drift (off by default; add them with --also)",
+      shell.flat(ran.out), 1, true)
   end)
 
   it("stops at the first failure, and prints its story and one command", function()
     local ran = sh:run("./sim explore --seeds 50 " .. FLOOD)
     assert.equal(1, ran.status)
-    assert.matches("^seed (%d+): INVALID: [^\n]* lost\n%1 seeds?: %d+ valid, 1 invalid, ",
-      ran.out)
-    assert.matches("2 nodes, 1 fault, 1 operation.\n\n +[%d.]+ s  partition: n%d | n%d\n"
+    assert.matches("^ Seed (%d+) fails: [^\n]* lost\n.*failed at seed %1\n", ran.out)
+    assert.matches("2 nodes, 1 fault, 1 operation\n[^\n]*\n +[%d.]+ s  partition: n%d | n%d\n"
       .. ".* gets broadcast %d+: ok\n.* sends flood {value=%d+} to n%d, which is lost\n"
       .. ".* Lost: value ",
       ran.out)
-    assert.matches("The partition fault causes this failure: .* This%scan%salso%shappen%sunder"
-      .. "%sMaelstrom.", ran.out)
-    assert.equal(1, test(ran.out:match("%./sim test [^\n]+")).workload["lost-count"])
+    assert.matches("The partition fault causes this failure: .* This can also happen under "
+      .. "Maelstrom.", shell.flat(ran.out))
+    assert.equal(1, test(shell.next_command(ran.out)).workload["lost-count"])
     assert.equal(1, select(2, ran.out:gsub("%./sim test ", "")))
   end)
 
   it("prints the failure as it was found with --no-shrink", function()
     local ran = sh:run("./sim explore --nemesis loss --seeds 50 --no-shrink " .. FLOOD)
-    local lost, command, shrink = ran.out:match("^seed %d+: INVALID: .-(%d+) values? lost"
-      .. "[^\n]*\n  (%./sim test [^\n]+)\n%d+ seeds?: %d+ valid, 1 invalid, .*:\n  ([^\n]+)\n$")
+    local lost, command = ran.out:gsub(" \\\n +", " ")
+      :match("^ Seed %d+ fails: .-(%d+) values? lost[^\n]*\n +(%./sim test [^\n]+)")
+    local shrink = shell.next_command(ran.out)
     assert.equal(command, (shrink:gsub("^%./sim shrink", "./sim test")))
     assert.equal(tonumber(lost), test(command).workload["lost-count"])
   end)
@@ -89,8 +91,7 @@ describe("./sim explore", function()
       node.on("never", function() node.sometimes(true, "dead code") end)]], [[
       node.sometimes(true, "an echo") node.sometimes(msg.src == "", "a nameless client")]]))
     assert.equal(0, ran.status)
-    assert.matches("\nNo run reached these situations:\n  a nameless client\n  dead code\n%S",
-      ran.out)
+    assert.matches("\n Not reached +a nameless client\n +dead code\n %S", ran.out)
   end)
 
   it("draws the values that a script finds worth trying", function()
@@ -181,7 +182,7 @@ describe("./sim explore", function()
     end
     local ran = interrupt("explore --seeds 100000")
     assert.equal(2, ran.status)
-    assert.matches("\n%? Interrupted.\n$", ran.out)
+    assert.matches("\n %? UNKNOWN +Interrupted\n$", ran.out)
     assert.same({ out = "", err = "hearsay: interrupted\n", status = 2 }, interrupt("compare"))
   end)
 end)

@@ -21,7 +21,7 @@ describe("a run that Maelstrom's kafka client spoils", function()
       local ran = sh:run(("./sim test --no-report --store %s %s%s"):format(sh:path("store"), KAFKA,
         arguments))
       assert.equal(1, ran.status)
-      assert.matches("Cause +" .. cause, ran.out)
+      assert.matches("Cause: " .. cause, shell.flat(ran.out))
       local found = explore(arguments)
       assert.equal(0, found["invalid-count"])
       assert.matches(cause, found.tried.unknown[1].headline)

@@ -19,9 +19,9 @@ describe("./sim explore", function()
       return { type = "echo_ok", echo = msg.body.echo }]]))
     local ran = sh:run("./sim explore --seeds 5 --time-limit 2 --rate 20 " .. path)
     assert.equal(1, ran.status)
-    assert.matches("script error on n%d: .*rare.lua:3: attempt to index", ran.out)
-    assert.matches("1 node, 0 faults.*script error on n0", ran.out)
-    local again = sh:run(ran.out:match("%./sim test[^\n]+") .. " --store " .. sh:path("store"))
+    assert.matches("script error on n%d: .*rare.lua:3: attempt to index", shell.flat(ran.out))
+    assert.matches("1 node, no faults.*script error on n0", ran.out)
+    local again = sh:run(shell.next_command(ran.out) .. " --store " .. sh:path("store"))
     assert.equal(1, again.status)
   end)
 
@@ -33,7 +33,8 @@ describe("./sim explore", function()
       end)]])
     local ran = sh:run("./sim explore --seeds 2 --time-limit 1 " .. path)
     assert.equal(2, ran.status)
-    assert.matches("No run could be judged: in seed 1, Jepsen's checker cannot compare", ran.out)
+    assert.matches("No run could be judged: in seed 1, Jepsen's checker cannot compare",
+      shell.flat(ran.out))
     sh:write("objects.json", sh:run("./sim explore --json --seeds 2 --time-limit 1 " .. path).out)
     assert.equal(2, sh:run("./sim explore --merge " .. sh:path("objects.json")).status)
     assert.equal(2, sh:run("./sim explore --seeds 2 --rate 0 " .. ECHO).status)
@@ -97,7 +98,7 @@ describe("--merge", function()
   it("prints figures of any size", function()
     local sum = json.decode(shell.read(part("explore", ECHO)))
     sum.seeds = math.maxinteger
-    assert.matches("^9,223,372,036,854,775,807 seeds",
+    assert.matches("9,223,372,036,854,775,807 seeds",
       sh:run("./sim explore --merge " .. write(json.encode(sum))).out)
   end)
 

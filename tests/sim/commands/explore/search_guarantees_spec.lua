@@ -139,7 +139,7 @@ describe("the judgement", function()
     local out, status = sim("explore", "challenges/broadcast_3e.lua", "--challenge 3d --seeds 1")
     assert.equal(1, status)
     assert.matches("too slow for challenge 3d: .*limit 400.* The challenge's own test fails", out)
-    assert.matches("Not checked: the limits of 3d",
+    assert.matches("Not checked the limits of 3d",
       (sim("explore", "challenges/broadcast_3e.lua", "--challenge 3d --seeds 1 --node-count 2")))
   end)
 

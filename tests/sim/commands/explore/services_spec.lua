@@ -86,12 +86,13 @@ describe("a search", function()
   end)
 
   it("earns its ✔ in 30 seeds", function()
-    assert.matches("\n✔ No failure", sim("explore signup.lua -w signups.lua --seeds 30").out)
+    assert.matches("\n ✔ VALID +No failure",
+      sim("explore signup.lua -w signups.lua --seeds 30").out)
   end)
 
   it("gives no ✔ before it has tried them all", function()
     local out = sim("explore signup.lua -w signups.lua --seeds 3").out
-    assert.matches("\n! [^\n]*not tried", out)
+    assert.matches("\n ! WARNING [^\n]*could not try", out)
     assert.equal("untried", marks_of(results("explore signup.lua -w signups.lua --seeds 3")).outage)
   end)
 
@@ -136,8 +137,8 @@ describe("a search", function()
     local lenient = sh:write("lenient.lua",
       (sh:read("signups.lua"):gsub(' or count == 0 .-"ok"', "")))
     local program = node_with('return { type = "signup_ok" }'):gsub("signups%.lua", lenient)
-    assert.matches("Not tried: faults aimed at each call of mailer %(a short run",
-      sim("explore --seeds 2 " .. program).out)
+    assert.matches("Not tried .* faults aimed at each call of mailer %(a short run",
+      shell.flat(sim("explore --seeds 2 " .. program).out))
   end)
 
   it("also disturbs a service that is called too rarely for calibration to notice", function()

@@ -44,8 +44,9 @@ describe("./sim explore", function()
 
   it("draws enough nodes for a network that names some", function()
     at.sh:write("net.lua", 'return { regions = { "a", "b" }, nodes = { n0 = "a", n2 = "b" } }')
-    local ran = at:run("./sim explore challenges/broadcast_3c.lua --network net.lua --seeds 12")
-    assert.matches("^12 seeds: 12 valid", ran.text)
+    local ran = at:run("./sim explore challenges/broadcast_3c.lua --network net.lua --seeds 12 "
+      .. "--verbose")
+    assert.matches("12 seeds: 12 valid", ran.text)
   end)
 
   it("takes a file in --also and --without", function()

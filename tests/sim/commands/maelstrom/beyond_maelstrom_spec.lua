@@ -23,15 +23,15 @@ describe("a node whose final read lacks values", function()
     assert.not_matches("every reader", ran.text)
     assert.is_true(at:stored("results.json")["valid?"])
     assert.matches(LACKS, at:stored("results.json").defects[1].summary)
-    assert.matches("^INVALID: " .. LACKS, at:run("./sim check").out)
+    assert.matches("INVALID +" .. LACKS, at:run("./sim check").out)
     assert.equal("INVALID", store_list(at.sh:path("store"))[1].verdict)
   end)
 
   it("is only a warning with --no-strict", function()
     local ran = at:run("./sim test --no-strict " .. RUN)
     assert.equal(0, ran.status)
-    assert.matches("! WARNING VALID in Maelstrom, which overlooks a defect: " .. LACKS, ran.text)
-    assert.matches("^! WARNING: .*" .. LACKS, at:run("./sim check").out)
+    assert.matches("! WARNING " .. LACKS, ran.text)
+    assert.matches("! WARNING +" .. LACKS, at:run("./sim check").out)
     assert.equal("DEFECT", store_list(at.sh:path("store"))[1].verdict)
   end)
 
@@ -40,7 +40,7 @@ describe("a node whose final read lacks values", function()
     local results = at:stored("results.json")
     results.defects = nil
     at.sh:write("store/latest/results.json", json.encode(results))
-    assert.matches("^INVALID.*the same verdict, but does not list the bugs",
+    assert.matches("INVALID.*the same verdict, but does not list the bugs",
       at:run("./sim check").out)
     assert.equal(0, at:run("./sim report").status)
   end)
@@ -74,7 +74,7 @@ describe("a node whose final read lacks values", function()
   it("is a finding of explore and shrink, with a regression test", function()
     for _, command in ipairs({ "explore --node-count 3 --seeds 9 " .. WRONG, "shrink " .. RUN }) do
       local ran = at:run("./sim " .. command)
-      assert.matches("0 faults, 1 operation%. .* gets broadcast %d+: ok", ran.text)
+      assert.matches("no faults, 1 operation .* gets broadcast %d+: ok", ran.text)
       at:check_regression_test(ran, WRONG, "challenges/broadcast_3c.lua")
     end
   end)

@@ -154,7 +154,7 @@ describe("Maelstrom's files", function()
       local text = sh:read("store/latest/" .. name):gsub("\n", "\r\n\r\n"):gsub("%s+$", "")
       sh:write("store/latest/" .. name, "\xEF\xBB\xBF" .. text)
     end
-    assert.matches("^VALID: .*has the same results\n$", sim("check").out)
+    assert.matches("\n ✔ VALID .*has the same results\n$", sim("check").out)
     assert.equal(0, sim("report").status)
   end)
 end)

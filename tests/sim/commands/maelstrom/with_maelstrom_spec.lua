@@ -38,7 +38,7 @@ describe("a script that Maelstrom could not start", function()
     it("gets a command that works in place of " .. case[1], function()
       local out = test((case[1]:gsub("ROOT", sh.root)))
       assert.matches(case[2], (out:gsub("%s+", " ")), 1, true)
-      local command = out:match("\n +(maelstrom test .*)\n Run it again")
+      local command = out:match("  (maelstrom test .-)\n\n")
       local ran = sh:run("sh " .. sh:write("start.sh", MOCK .. command), { cwd = sh.folder })
       assert.matches("init_ok", ran.out .. ran.err)
     end)
@@ -48,7 +48,7 @@ describe("a script that Maelstrom could not start", function()
     local executable = sh.root .. "/" .. dofile("tests/helpers/built.lua").executable
     local out = sh:run(executable .. " test -w echo --time-limit 1 --no-report --store echoes "
       .. "--bin './node challenges/echo_1.lua'", { cwd = sh.folder }).out
-    local command = out:match("\n +(maelstrom test .*)\n Run it again")
+    local command = out:match("  (maelstrom test .-)\n\n")
     local ran = sh:run("sh " .. sh:write("start.sh", MOCK .. command), { cwd = sh.folder })
     assert.matches("init_ok", ran.out .. ran.err)
   end)
@@ -160,6 +160,19 @@ describe("a command of Maelstrom's without an option that it needs", function()
     assert.matches("maelstrom test -w broadcast " .. CARD .. " --time-limit 9 ", out, 1, true)
     assert.not_matches("Maelstrom needs", test("-w broadcast " .. CARD))
     assert.not_matches("Maelstrom needs", test("challenges/broadcast_3e.lua"))
+  end)
+
+  it("is not suggested with a value that Maelstrom refuses", function()
+    for _, options in ipairs({ "--topology ring", "--latency 0.5", "--latency-dist exponential",
+      "--latency-dist uniform", "--latency-dist exact" }) do
+      local out = test("--bin challenges/broadcast_3b.lua " .. options)
+      assert.matches("Maelstrom cannot run " .. options .. ": ", out, 1, true)
+      assert.not_matches("maelstrom test", out, 1, true)
+    end
+    assert.matches("maelstrom test -w broadcast", test("--bin challenges/broadcast_3b.lua "
+      .. "--topology tree4 --latency 5 --latency-dist exponential"), 1, true)
+    assert.matches("it reads the list as one name", test("-w txn-list-append --bin "
+      .. "challenges/txn_list_append.lua --consistency-models read-committed,serializable"))
   end)
 
   it("gets the clients that lin-kv needs", function()

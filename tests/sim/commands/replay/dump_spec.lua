@@ -70,7 +70,7 @@ describe("./sim replay --dump", function()
   it("is the last command after a shrunk run", function()
     local out = sim("test challenges/broadcast_3a.lua --node-count 2 --time-limit 1 --strict "
       .. [=[--load '[[0.1,0,"broadcast",7]]']=]).out
-    local ran = sim(assert(out:match("To look inside the nodes\n +%S*sim (replay .*)\n$"), out))
+    local ran = sim(assert(out:match("To look inside the nodes:%s+%S*sim (replay .*)\n$"), out))
     assert.equal(0, ran.status, ran.err)
     assert.is_string(sh:read("store/latest/dump/n0/node.txt"))
     assert.not_matches("look inside", sim("test mine.lua --time-limit 1").out)

@@ -28,7 +28,7 @@ describe("a stored run", function()
 
   local function assert_opens(folder)
     local ran = sim(".", "check " .. folder)
-    assert.matches("^VALID: .*results.json has the same results\n$", ran.out .. ran.err)
+    assert.matches("✔ VALID .*results.json has the same results\n$", ran.out .. ran.err)
     ran = sim(".", "report " .. folder)
     assert.matches("^The page shows [^\n]*\n$", ran.err)
     assert.equal(0, ran.status)

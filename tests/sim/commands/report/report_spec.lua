@@ -11,7 +11,7 @@ describe("a stored run", function()
 
   setup(function()
     ran = sh:run("./sim test challenges/broadcast_3b.lua --node-count 5 --rate 20 --time-limit 8 "
-      .. "--latency 20 --nemesis partition --converge --store " .. sh.folder)
+      .. "--latency 20 --nemesis partition --converge --verbose --store " .. sh.folder)
   end)
 
   it("gets the same page from ./sim report as from ./sim test", function()
@@ -40,10 +40,10 @@ describe("a stored run", function()
   end)
 
   it("names the command that writes the page, with --no-report", function()
-    local plain = sh:run("./sim test challenges/echo_1.lua --time-limit 1 --no-report --store "
-      .. sh:path("plain"))
+    local plain = sh:run("./sim test challenges/echo_1.lua --time-limit 1 --no-report --verbose "
+      .. "--store " .. sh:path("plain"))
     assert.is_nil(sh:read("plain/latest/report.html"))
-    assert.equal(0, sh:run(plain.out:match("\n Report +(./sim report %S+)\n")).status)
+    assert.equal(0, sh:run(shell.flat(plain.out):match(" Report (./sim report %S+)")).status)
     assert.matches("^<!doctype html>", sh:read("plain/latest/report.html"))
   end)
 
@@ -51,7 +51,7 @@ describe("a stored run", function()
     os.execute(("mkdir %s && ln -s .. %s"):format(quote(sh:path("x")), quote(sh:path("x/store"))))
     local options = { cwd = sh:path("x") }
     assert.equal("store/latest/report.html\n", sh:run(sh.root .. "/sim report", options).out)
-    assert.matches("^INVALID: .*\nresults.json has the same results\n$",
+    assert.matches("INVALID .*\n results.json has the same results\n$",
       sh:run(sh.root .. "/sim check", options).out)
   end)
 
@@ -74,7 +74,7 @@ describe("a stored run", function()
     assert.equal(folder .. "/report.html\n", sh:read("opened"))
     local tested = sh:run(path .. "./sim test challenges/echo_1.lua --time-limit 1 --open --store "
       .. sh:path("shown"))
-    assert.equal(tested.out:match("Report +(%S+)\n") .. "\n", sh:read("opened"))
+    assert.equal(tested.out:match("report %-%-open (%S+)\n") .. "/report.html\n", sh:read("opened"))
     local none = sh:run(("PATH=/nowhere %s/sim report %s --open"):format(sh.root, folder))
     assert.same({ 0, folder .. "/report.html\n" }, { none.status, none.out })
     assert.matches("^hearsay: no program that shows a page was found; open it in a browser: ",
@@ -84,14 +84,15 @@ describe("a stored run", function()
   it("is judged by its files, as they are now", function()
     sh:run("./sim test challenges/echo_1.lua --rate 20 --time-limit 2 --store " .. sh:path("echo"))
     local check = "./sim check " .. sh:path("echo/latest")
-    assert.same({ out = "VALID: every echo came back as it was sent\n"
-      .. "results.json has the same results\n",
-      err = "", status = 0 }, sh:run(check))
+    local same = sh:run(check)
+    assert.same({ "", 0 }, { same.err, same.status })
+    assert.matches("VALID +every echo came back as it was sent\n results.json has the same "
+      .. "results\n$", same.out)
     local text = sh:read("echo/latest/history.jsonl")
     sh:write("echo/latest/history.jsonl", (text:gsub('"result":"Please', '"result":"please', 1)))
     local edited = sh:run(check)
     assert.same({ "", 1 }, { edited.err, edited.status })
-    assert.matches('^INVALID: 1 echo wrong\nWrong: n%d got "Please [^\n]*\n'
+    assert.matches('INVALID +1 echo wrong\n\n Wrong: n%d got "Please .*\n '
       .. "results.json differs: it has VALID\n$", edited.out)
     sh:run("./sim report " .. sh:path("echo/latest"))
     assert.matches("<title>INVALID: echo", sh:read("echo/latest/report.html"), 1, true)

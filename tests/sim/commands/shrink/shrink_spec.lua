@@ -25,16 +25,10 @@ describe("./sim shrink", function()
   -- Returns what it printed: nodes, faults, operations, verdict, command. The command must fail
   -- with as many operations.
   local function shrink(arguments)
-    local ran = sh:run("./sim shrink " .. arguments)
+    local ran = sh:run("./sim shrink --json " .. arguments)
     assert.equal(1, ran.status)
-    local found, lines = {}, shell.lines(ran.out)
-    for i, name in ipairs({ "nodes", "faults", "operations" }) do
-      found[name] = tonumber((select(i, lines[1]:match("^Smallest failing run found: "
-        .. "(%d+) nodes?, (%d+) faults?, (%d+) operations?%.$"))))
-    end
-    assert.matches("^ +%d+%.%d%d%d s  %S", lines[3])
-    found.verdict = ran.out:match("\n(✘ [^\n]*)")
-    found.command = lines[#lines]:match("^  (%./sim test .*)$")
+    local found = assert(json.decode(ran.out), ran.err)
+    assert.truthy(found.story[1])
     local results, operations = test(found.command)
     assert.same({ false, found.operations }, { results["valid?"], operations })
     return found, results
@@ -91,12 +85,12 @@ describe("./sim shrink", function()
     local ran = sh:run("./sim shrink challenges/broadcast_3b.lua --node-count 2 --rate 20 "
       .. "--time-limit 2 --network world --faults partition:n0@0-2")
     assert.equal(1, ran.status)
-    assert.matches("--network world", ran.out, 1, true)
+    assert.matches("--network world", shell.flat(ran.out), 1, true)
   end)
 
   it("has nothing to do where nothing fails", function()
     local ran = sh:run("./sim shrink challenges/echo_1.lua --time-limit 5")
     assert.same({ "", 0 }, { ran.err, ran.status })
-    assert.matches("^This run does not fail: there is nothing to shrink.\n✔ VALID", ran.out)
+    assert.matches("^ This run does not fail: there is nothing to shrink.\n.* ✔ VALID", ran.out)
   end)
 end)

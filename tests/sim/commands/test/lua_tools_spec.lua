@@ -39,8 +39,8 @@ describe("a module in LUA_PATH", function()
 
   it("that is missing leaves no trace of the path in the run", function()
     script('pcall(require, "absent")', "msg.body.echo = tostring({})")
-    assert.equal(assert(test("mine.lua").out:match("Fingerprint +%x+")),
-      test("mine.lua", "LUA_PATH='a/long/path/?.lua;;'").out:match("Fingerprint +%x+"))
+    assert.equal(assert(json.decode(test("mine.lua --json").out).fingerprint),
+      json.decode(test("mine.lua --json", "LUA_PATH='a/long/path/?.lua;;'").out).fingerprint)
   end)
 end)
 
@@ -63,7 +63,7 @@ describe("a C module", function()
     assert.matches("lfs is a C module.*sim explore mine.lua %-%-",
       here("./sim explore mine.lua").err)
     script("", 'require "lpeg"')
-    assert.matches("lpeg is a C module", test("mine.lua").out)
+    assert.matches("lpeg is a C module", shell.flat(test("mine.lua").out))
     script('pcall(require, "lpeg")')
     local out = test("mine.lua").out
     assert.matches("✔ VALID", out)
@@ -100,7 +100,7 @@ describe("test", function()
   it("shows a reply to a node that cannot be sent", function()
     script('node.on("ping", function() return { tyep = "ping_ok" } end)',
       'node.rpc(node.id, { type = "ping" })')
-    assert.matches('✘ INVALID.*"tyep".*Script errors', test("mine.lua").out)
+    assert.matches('✘ INVALID.*"tyep".*Script errors', test("mine.lua --verbose").out)
   end)
 end)
 
@@ -108,7 +108,7 @@ describe("test --profile", function()
   it("counts by handler and line, repeats, and leaves the run as it is", function()
     script("node.after(0.5, function() for _ = 1, 50000 do end end)",
       'msg.body.type = nil for _ = 1, 100000 do end node.sleep(("%p"):format({}) % 997 / 1e6)')
-    local words = "mine.lua --node-count 1 --operations 2 --rate 50"
+    local words = "mine.lua --node-count 1 --operations 2 --rate 50 --verbose"
     local plain, out = test(words).out, test(words .. " --profile").out
     assert.equal(assert(plain:match("Fingerprint +%x+")), out:match("Fingerprint +%x+"))
     assert.matches("%%  on echo\n.*%%  task mine.lua:2\n.* line\n[^\n]*%%  mine.lua:4\n", out)
@@ -175,9 +175,10 @@ describe("a register without cas", function()
   it("is searched with reads and writes", function()
     local right = here("./sim explore register.lua --seeds 6 -- lin")
     assert.equal(0, right.status)
-    assert.matches("answer cas with not_supported.*Not checked in 6 seeds: cas", right.out)
+    assert.matches("answer cas with not_supported.*Not checked +cas in 6 seeds", right.out)
     local wrong = here("./sim explore register.lua --seeds 30 --no-shrink -- seq").out
-    assert.matches("not linearizable", here(wrong:match("%./sim test [^\n]*leave%-out[^\n]*")).out)
+    assert.matches("not linearizable",
+      here(wrong:gsub("\\\n", ""):match("%./sim test [^\n]*leave%-out[^\n]*")).out)
   end)
 
   it("still fails Maelstrom's load, and needs its reads", function()

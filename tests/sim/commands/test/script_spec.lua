@@ -28,17 +28,17 @@ local CASES = {
   { "values that it loses", STORE:format("array(values)", "if value % 10 ~= 3 then " .. KEEP
     .. "end"), ONE_NODE, 1, { "INVALID %d+ values lost",
       "value 3 is missing at n0: [%d.]+ s n0 acknowledges the value [%d.]+ s the final read at n0 "
-        .. "does not have it; no read ever showed it Waited" } },
+        .. "does not have it; no read ever showed it value 13 " } },
   { "values that it forgets", STORE:format("array(values)", KEEP
     .. "if value == 20 then values = {} end"),
     ONE_NODE, 1, { "value 0 .- a read at n0 still shows it .- does not have it" } },
   { "a value that it has twice, which Maelstrom allows", STORE:format("array(values)", KEEP
     .. "if value == 5 then " .. KEEP .. "end"),
     ONE_NODE, 1, { "than once in one read Maelstrom's checker overlooks this",
-      "Duplicate value 5 appears 2 times in the read at n0" } },
+      "Duplicate: value 5 appears 2 times in the read at n0" } },
   { "a value that nobody sent, which Maelstrom allows",
     STORE:format('array(table.move(values, 1, #values, 2, { "made up" }))', KEEP), ONE_NODE, 1,
-    { "1 value was read that nobody sent", 'Sent by no client "made up"' } },
+    { "1 value was read that nobody sent", 'Sent by no client: "made up"' } },
   { "values that stay with one node of several", STORE:format("array(values)", KEEP),
     "--rate 20 --time-limit 5", 1, { "INVALID %d+ values lost" } },
   { "a reply without its value", STORE:format("nil", ""), ONE_NODE, 1,
@@ -50,30 +50,30 @@ local CASES = {
       local n = 0
       node.on("generate", function() n = n + 1; return { type = "generate_ok", id = n } end)
     ]], "--time-limit 4 --rate 20", 1,
-    { "handed out more than once Duplicate id %d+ was issued 5 times, by n%d at " } },
+    { "handed out more than once Duplicate: id %d+ was issued 5 times, by n%d at " } },
   { "another echo", ECHO:format('msg.body.echo = msg.body.echo:gsub("7$", "seven")'),
     "--time-limit 10", 1,
     { 'got "Please echo %d*7" at %d+%.%d+ s and replied "Please echo %d*seven"%.' } },
   { "a reply of another type", ECHO:gsub("echo_ok", "ekko"):format(""), "--time-limit 2", 1,
-    { "Malformed replies %d+, starting with n%d at %d+%.%d+ s: answered echo with {\"echo\":",
+    { "Malformed replies: %d+, starting with n%d at %d+%.%d+ s: answered echo with {\"echo\":",
       'in_reply_to":1,"type":"ekko"}: type is "ekko", not "echo_ok"' } },
   { "a message to a node that does not exist",
     ECHO:format('node.send("n77", { type = "hello" })'), "--time-limit 2", 1,
-    { "Ignored nodes 5, starting with n%d at %d+%.%d+ s: it sent a message to n77, which "
+    { "Ignored nodes: 5, starting with n%d at %d+%.%d+ s: it sent a message to n77, which "
       .. "does not exist, and was ignored from then on, as in Maelstrom: " } },
   { "a handler that fails, which clients survive",
     ECHO:format('if msg.body.echo:find("[02468]$") then error("even") end'), "--time-limit 5", 1,
-    { " Errors crash ",
-      "script.lua:2: even .*Script errors %d+, starting with n%d: the error above "
+    { " Errors: crash ",
+      "script.lua:2: even .*Script errors: %d+, starting with n%d: the error above "
         .. "%(.*/node%-logs/n%d.log%)" } },
   { "a node that speaks to the first one too early",
     ECHO:format("") .. 'node.on_init(function() node.send(node.ids[1], { type = "hi" }) end) '
       .. 'node.on("hi", function() end)', "--time-limit 2", 0,
-    { "Warnings %d, starting with n[2-5] at %-0.%d+ s: it sent a message to n1 before that node "
+    { "Warnings: %d, starting with n[2-5] at %-0.%d+ s: it sent a message to n1 before that node "
       .. "got its init. Maelstrom starts that node last, and may then stop reading the "
       .. "sender's " } },
   { "a handler that never answers", 'node.on("echo", function() end)', "--time-limit 2", 1,
-    { 'No reply 5 "echo" requests arrived, and none got a reply. The handler at ' } },
+    { 'No reply: 5 "echo" requests arrived, and none got a reply. The handler at ' } },
   { "a setup that it does not answer", "", "-w broadcast --time-limit 1", 1,
     { 'n%d did not answer "topology": not_supported %(10%)' } },
   { "a loop that sleeps for no time", ECHO:format("while true do node.sleep(0) end"),
@@ -104,7 +104,8 @@ describe("./sim test", function()
 
   local function sim(text, options)
     local script = sh:write("script.lua", 'local node = require "hearsay"\n' .. text)
-    return sh:run(("./sim test --store %s %s %s"):format(quote(sh:path("store")), script, options))
+    return sh:run(("./sim test --verbose --store %s %s %s"):format(quote(sh:path("store")), script,
+      options))
   end
 
   for _, case in ipairs(CASES) do
@@ -125,7 +126,8 @@ describe("./sim test", function()
       assert.same({ 255, "" }, { ran.status, ran.out })
       local expected = "hearsay: " .. sh:path("script.lua") .. message
       assert.equal(expected, ran.err:sub(1, #expected))
-      assert.equal(1, #shell.lines(ran.err:gsub("\n\t> [^\n]*", "")))
+      assert.matches("^[^\n]*\nTo run it again whenever you save:",
+        (ran.err:gsub("\n\t> [^\n]*", "")))
     end)
   end
 

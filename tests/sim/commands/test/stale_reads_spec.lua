@@ -29,9 +29,9 @@ describe("a stale read of seq-kv", function()
     local screen = sim("test " .. run)
     local verdict = "final reads wrong, because seq%-kv answered from an old state"
     assert.matches(verdict, screen)
-    local node, seen = screen:match("Wrong (n%d) had (%d+) at")
+    local node, seen = screen:match("Wrong: (n%d) had (%d+) at")
     local read = ('seq-kv answered %s from an old state, in which key "n" had %s; the newest value '
-      .. "was %s"):format(node, seen, screen:match("Expected (%d+)"))
+      .. "was %s"):format(node, seen, screen:match("Expected: (%d+)"))
     assert.matches(read, screen, 1, true)
     assert.matches(read, sim("check"), 1, true)
     assert.matches(("STALE, the cause: seq%%-kv told %s that key %%S+ has %s;"):format(node, seen),

@@ -66,7 +66,7 @@ describe("./sim test stores", function()
     local ran = limited(4, BROADCAST)
     assert.equal(255, ran.status)
     assert.matches(" VALID ", ran.out)
-    assert.is_nil(ran.out:find("Results"))
+    assert.not_matches(sh:path("full/broadcast"), ran.out, 1, true)
     assert.matches("^hearsay: cannot write .*: File too large\n$", ran.err)
     assert.equal(before, read("run.json"))
     assert.equal("", sh:run("ls " .. sh:path("full/broadcast")).out)
@@ -136,19 +136,19 @@ describe("./sim test stores", function()
       .. "--latency 30 --latency-dist exponential --nemesis partition,kill --nemesis-interval 2",
   }) do
     it("the same for the same seed: " .. name, function()
-      local ran, first = run("first", "--seed 11 " .. arguments)
+      local ran, first = run("first", "--json --seed 11 " .. arguments)
       local _, second = run("second", "--seed 11 " .. arguments)
       local _, other = run("other", "--seed 12 " .. arguments)
       for _, file in ipairs({ "results.json", "history.jsonl", "messages.jsonl",
         "node-logs/n1.log" }) do
         assert.is_true(first(file) ~= nil and first(file) == second(file), file)
       end
-      local fingerprint = ran.out:match("\n Fingerprint +(%x+)\n")
+      local fingerprint = json.decode(ran.out).fingerprint
       assert.matches(fingerprint, first("results.json"), 1, true)
       assert.not_matches(fingerprint, other("results.json"), 1, true)
       -- The printed command gives the same run again.
-      local to_store = " --store " .. quote(sh:path("again"))
-      local command = shell.again(ran.out):gsub(" test", function(word)
+      local to_store = " --json --store " .. quote(sh:path("again"))
+      local command = json.decode(ran.out).command:gsub(" test", function(word)
         return word .. to_store
       end, 1)
       assert.matches(fingerprint, sh:run(command).out, 1, true)

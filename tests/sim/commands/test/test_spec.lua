@@ -17,17 +17,31 @@ describe("./sim test", function()
   it("takes the program in every form, from any folder", function()
     os.execute(("mkdir %s && cp challenges/echo_1.lua %s"):format(quote(sh:path("a b")),
       quote(sh:path("a b/echo.lua"))))
-    local expected = sim("--json --time-limit 2 challenges/echo_1.lua").out
-    assert.equal(sh:read("store/latest/results.json"), expected)
-    assert.is_true(assert(json.decode(expected))["valid?"])
+    sim("--time-limit 2 challenges/echo_1.lua")
+    local expected = assert(json.decode(sh:read("store/latest/results.json")))
+    assert.is_true(expected["valid?"])
     for _, form in ipairs({
       "--bin './node challenges/echo_1.lua'", "--bin ./node -- challenges/echo_1.lua",
       "--bin=challenges/echo_1.lua -w echo", "--bin './node \"a b/echo.lua\"'",
       "--bin '" .. sh.root .. "/node --max-line 9999 " .. sh.root .. "/challenges/echo_1.lua'",
     }) do
-      assert.same({ out = expected, err = "", status = 0 },
-        sim("--json --time-limit 2 " .. form, { cwd = sh.folder }))
+      local ran = sim("--json --time-limit 2 " .. form, { cwd = sh.folder })
+      local printed = assert(json.decode(ran.out))
+      printed.command, printed.folder = nil, nil
+      assert.same({ expected, "", 0 }, { printed, ran.err, ran.status })
     end
+  end)
+
+  it("gives programs the run's folder and the command that repeats it, as check does", function()
+    local printed = json.decode(sim("--json --time-limit 2 --seed 5 challenges/echo_1.lua").out)
+    local stored = json.decode(shell.read(printed.folder .. "/results.json"))
+    assert.equal(stored.fingerprint, printed.fingerprint)
+    assert.equal(stored.fingerprint,
+      json.decode(sh:run(printed.command .. store .. "--json").out).fingerprint)
+    local checked = json.decode(sh:run("./sim check --json " .. quote(printed.folder)).out)
+    assert.same({ printed.command, printed.folder, "VALID", "has the same results" },
+      { checked.command, checked.folder, checked["verdict-record"].mark,
+        checked["stored-results"] })
   end)
 
   it("passes arguments to the script", function()
@@ -47,7 +61,7 @@ describe("./sim test", function()
       .. "--no-strict "
     local statuses, of_word = {}, { VALID = 0, WARNING = 0, INVALID = 1, UNKNOWN = 2 }
     for seed, word in sim(arguments .. "--test-count 31").out:gmatch(
-      "Run it again.-%-%-seed (%d+)\n.-\n [^ ]+ (%u+) ") do
+      "  seed (%d+)\n.-\n [^ ]+ (%u+) ") do
       statuses[tonumber(seed)] = of_word[word]
     end
     assert.equal(31, #statuses)

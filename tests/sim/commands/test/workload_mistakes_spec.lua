@@ -94,11 +94,11 @@ describe("a workload's mistake", function()
   for fields, shown in pairs({
     ['errors = { "first", "caf\\xc3" }'] = "first %(and 1 more error%).* caf\\xc3",
     ['errors = { "first", print }'] = "first %(and 1 more error%).* not JSON",
-    ['errors = { { why = "caf\\xc3" } }'] = 'Errors {"why":"caf\\\\xc3"}',
-    ['errors = { a = "stale" }'] = 'Errors {"a":"stale"}',
+    ['errors = { { why = "caf\\xc3" } }'] = 'Errors: {"why":"caf\\\\xc3"}',
+    ['errors = { a = "stale" }'] = 'Errors: {"a":"stale"}',
     ['errors = "it is stale"'] = "INVALID it is stale",
     ["errors = 3"] = "INVALID 3 errors",
-    ["witness = { history[1] }"] = "Witness the checker names 1 operation",
+    ["witness = { history[1] }"] = "Witness: the checker names 1 operation",
   }) do
     it("does not hide a result with " .. fields, function()
       local status, text = run(

@@ -7,6 +7,7 @@
 -- The diagnosis was tuned on one set of scripts only, so the score is that of the other. SIM is the
 -- program to score, such as the ./sim of a release.
 
+local json = require "hearsay.json"
 local misspell = dofile("tests/sim/findings/typos/misspell.lua")
 local shell = dofile("tests/helpers/shell.lua")
 
@@ -33,11 +34,14 @@ local sh = shell.open()
 local set, sim = assert(SETS[arg[1] or "scored"], "expected tuned or scored"), arg[2] or "./sim"
 sim = shell.quote(sim:find("^/") and sim or sh.root .. "/" .. sim)
 
+-- Returns the screen, and the run's fingerprint with the exit status. A script that does not load
+-- stores no run.
 local function run(source, workload)
   sh:write("mine.lua", source)
-  local ran = sh:run(RUN:format(sim, workload) .. " 2>&1; echo status $?; rm -rf store",
-    { cwd = sh.folder })
-  return ran.out, (ran.out:match("Fingerprint +(%x+)") or "") .. ran.out:match("status %d+\n$")
+  local ran = sh:run("rm -rf store; " .. RUN:format(sim, workload) .. " 2>&1", { cwd = sh.folder })
+  local stored = sh:read("store/latest/results.json")
+  local fingerprint = stored and assert(json.decode(stored).fingerprint) or "no run"
+  return ran.out, fingerprint .. " " .. ran.status
 end
 
 local named, changed, alarms = 0, 0, 0

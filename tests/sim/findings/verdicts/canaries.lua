@@ -118,7 +118,7 @@ function commands.test(at, c)
     local control = at:run(join("./sim test --no-report", c.run, c.arguments))
     expect(control.text:find("✔ VALID"), control, "the canary dies without a fault")
   end
-  local ran = at:run(join("./sim test", c.run, c.source, c.arguments))
+  local ran = at:run(join("./sim test --verbose", c.run, c.source, c.arguments))
   local record = at:stored("results.json")["verdict-record"]
   local page = at.sh:read("store/latest/report.html")
   expect(ran.out:match("\n (%S+) %u%u%u%u%u+ ") == SIGNS[record.mark], ran,
@@ -126,16 +126,13 @@ function commands.test(at, c)
   expect(page:find('"mark":"' .. record.mark .. '"', 1, true), ran, "the page has another mark")
   expect(ran.status == ({ [true] = 0, [false] = 1, unknown = 2 })[record.valid], ran,
     "the status does not fit the mark " .. record.mark)
-  local checked = at:run("./sim check")
-  expect(checked.status == ran.status and checked.out:find(record.headline, 1, true)
-    and (("\n" .. checked.out):find("\n! ") ~= nil) == (SIGNS[record.mark] == "!"), checked,
-    "check does not have the mark " .. record.mark)
+  at:check_again(ran.status)
   if ran.text:find("the canary has died") then
     expect(has_struck(record.faults, c.fault), ran, "the canary has died of an idle fault")
     return true
   end
   expect(not has_struck(record.faults, c.fault), ran, "the fault struck, and the canary lives")
-  expect(ran.text:find("Idle faults " .. c.fault, 1, true), ran, "the idle fault is not named")
+  expect(ran.text:find("Idle faults: " .. c.fault, 1, true), ran, "the idle fault is not named")
   return false
 end
 
@@ -176,11 +173,11 @@ function commands.compare(at, c)
 end
 
 local function explore(at, c, options)
-  local line = join("./sim explore --no-shrink --threads 1 --seeds 4", c.run, options)
+  local line = join("./sim explore --verbose --no-shrink --threads 1 --seeds 4", c.run, options)
   local ran = at:run(join(line, "--junit one.xml --markdown one.md", c.arguments))
   local part = at:run(join(line, "--json", c.arguments))
   at.sh:write("part.json", part.out)
-  local merged = at:run("./sim explore part.json --merge --junit merged.xml")
+  local merged = at:run("./sim explore part.json --merge --verbose --junit merged.xml")
   local totals = json.decode(part.out)
   local mark = totals["verdict-record"].mark
   expect(ran.status == part.status and merged.status == part.status
@@ -203,7 +200,7 @@ local function explore(at, c, options)
   local name = "[^.:]*%f[%l-]" .. c.fault:gsub("%-", "%%-") .. "%f[^%l-]"
   for _, text in ipairs({ ran.text, merged.text, at.sh:read("one.xml") }) do
     expect(text:find("Faults with no effect or not started:" .. name)
-      or text:find("Not tried:" .. name .. "[^.:]*%(")
+      or text:find("Not tried:?" .. name .. "[^.:]*%(")
       or text:find("The fault " .. c.fault .. " stopped nodes, but", 1, true), ran,
       "it does not say that the fault was idle or left out")
   end

@@ -197,7 +197,7 @@ end
 local commands = {}
 
 function commands.test(at, c)
-  local ran = attempt(at, join("./sim test", run_options(c), c.arguments))
+  local ran = attempt(at, join("./sim test --verbose", run_options(c), c.arguments))
   if not ran then
     return
   end
@@ -206,14 +206,12 @@ function commands.test(at, c)
   expect(not (ran.text:find("missed some") and verdict:find("reached every reader")
     and not verdict:find("not checked") and not verdict:find("not read")), ran,
     "the screen contradicts itself")
-  local checked = at:run("./sim check")
-  expect(checked.status == ran.status and checked.out:find(verdict, 1, true)
-    and checked.text:find("results.json has the same results%.? $"), checked,
-    "it is not " .. verdict)
+  local checked = at:check_again(ran.status)
+  expect(checked["stored-results"] == "has the same results", ran, "check has other results")
   local reported = at:run("./sim report")
   expect(reported.status == 0, reported, "it writes no page")
   if c.engine.is_virtual then
-    local again = at:run(workspace.printed(ran))
+    local again = at:run(checked.command)
     expect(again.status == ran.status and at:stored("results.json").fingerprint
       == results.fingerprint, again, "it does not repeat " .. ran.command)
   end
@@ -277,7 +275,7 @@ commands["explore a faulty node"] = function(at, c)
   local path = faulty_nodes.write(at, { solution = c.solution, victim = "all",
     mistake = "answers twice", request = faulty_nodes.first_request(c.workload) })
   local ran = attempt(at, join("./sim explore --seeds 30", path, explore_options(c), c.arguments))
-  if ran and not ran.out:find("^30 seeds") then -- faults that copy messages excuse it
+  if ran and ran.status == 1 then -- faults that copy messages excuse it
     at:check_regression_test(ran, path, c.solution.path)
   end
 end

@@ -166,8 +166,7 @@ function faulty_nodes.try(at, faulty, seed, shrinks)
       workspace.expect(may_show or not why_allowed, ran,
         ("it is blamed, although %s"):format(why_allowed))
       local verdict = at:stored("run.json").verdict
-      local checked = at:run("./sim check")
-      workspace.expect(checked.out:find(verdict, 1, true), checked, "it is not " .. verdict)
+      at:check_again(ran.status)
       if shrinks then
         at:check_regression_test(at:run(("./sim shrink %s %s"):format(path, options)), path,
           faulty.solution.path)

@@ -10,7 +10,8 @@ Workspace.__index = Workspace
 local workspace = {}
 
 -- Words that no screen may have: they are what a slip in formatting looks like.
-local SLIPS = { "traceback", "%f[%w]nil%f[%W]", "%f[%w]nan%f[%W]", "%f[%w]inf%f[%W]", "table: 0x" }
+local SLIPS = { "stack traceback", "%f[%w]nil%f[%W]", "%f[%w]nan%f[%W]", "%f[%w]inf%f[%W]",
+  "table: 0x" }
 
 --- Makes the folder. It has the repository's `node`, `challenges` and `tests`.
 function workspace.open(teardown)
@@ -62,11 +63,28 @@ end
 --- The last `./sim test` that a command has printed.
 function workspace.printed(ran)
   local found
-  for command in ran.out:gsub("\\\n +", ""):gmatch("\n +(%./sim test [^\n]*)") do
+  for command in ran.out:gsub("\\\n +", ""):gmatch("  (%./sim test [^\n]*)") do
     found = command
   end
   workspace.expect(found, ran, "it prints no command")
   return found
+end
+
+--- The first line of the verdict on a screen, with single spaces.
+function workspace.verdict(ran)
+  local line = ("\n" .. ran.out):match("\n (%S+ %u%u%u%u%u+  [^\n]*)")
+  workspace.expect(line, ran, "it has no verdict")
+  return (line:gsub(" +", " "))
+end
+
+--- Checks the last stored run again, and expects its verdict. Returns what `check --json` prints.
+function Workspace:check_again(status)
+  local checked = self:run("./sim check --json")
+  local again, stored = json.decode(checked.out), self:stored("results.json")["verdict-record"]
+  local record = again and again["verdict-record"]
+  workspace.expect(checked.status == status and record.mark == stored.mark
+    and record.headline == stored.headline, checked, "it is not " .. stored.headline)
+  return again
 end
 
 --- Checks that the command which `explore` or `shrink` has printed is a regression test: it fails
@@ -75,8 +93,8 @@ function Workspace:check_regression_test(ran, wrong, right)
   workspace.expect(ran.status == 1, ran, "it finds nothing")
   local command = workspace.printed(ran)
   local again = self:run(command)
-  workspace.expect(again.status == 1 and ran.out:find(self:stored("run.json").verdict, 1, true),
-    again, "the printed command does not fail in the same way")
+  workspace.expect(again.status == 1 and ran.text:find(workspace.verdict(again), 1, true), again,
+    "the printed command does not fail in the same way")
   local from, to = assert(command:find(wrong, 1, true))
   local fixed = self:run(command:sub(1, from - 1) .. right .. command:sub(to + 1))
   workspace.expect(fixed.status == 0, fixed, "the printed command does not pass without the bug")

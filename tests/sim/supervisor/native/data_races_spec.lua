@@ -30,7 +30,7 @@ describe("Go source that has passed", function()
   for _, command in ipairs({ "test echo.go --challenge 1", "challenge 1 echo.go --seeds 1" }) do
     it("gets a command that finds its race: " .. command, function()
       local out = sh:run("./sim " .. command, { cwd = sh.folder }).out
-      local ran = sh:run(assert(out:match("✔.*data races:?\n(.*GOFLAGS=%-race .*)"), out),
+      local ran = sh:run(assert(out:match("✔.*data races:%s(.*GOFLAGS=%-race .*)"), out),
         { cwd = sh.folder })
       assert.equal(0, ran.status, ran.err)
       assert.matches(" ! .*echo.go:9 | count%+%+", ran.out)

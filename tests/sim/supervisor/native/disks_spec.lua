@@ -119,7 +119,8 @@ describe("the disk under the supervisor", function()
 
   it("is struck between two calls by a plain search", function()
     assert(lab.can(("cc -o %s %s"):format(sh:path("counter"), sh:path("counter.c"))))
-    local ran = sh.sim("explore -w unique-ids --seeds 16 --threads 1 --bin './counter replace'")
+    local ran = sh.sim("explore -w unique-ids --seeds 16 --threads 1 --verbose "
+      .. "--bin './counter replace'")
     assert.matches("16 seeds: 16 valid.*Faults with an effect:[^.]*power%-at", ran.out)
   end)
 end)

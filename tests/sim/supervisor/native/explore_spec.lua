@@ -3,6 +3,7 @@
 
 local json = require "hearsay.json"
 local lab = dofile("tests/sim/supervisor/native/lab.lua")
+local shell = dofile("tests/helpers/shell.lua")
 
 local IS_FULL = os.getenv("LANGUAGES") == "all" -- as in make test-native
 
@@ -62,10 +63,10 @@ describe("a native program", function()
   it("that does not repeat is named as such, and its failure is shown", function()
     local ran = sh.sim("explore --seeds 1 " .. LEAKY)
     assert.equal(1, ran.status)
-    assert.matches("^seed 1: INVALID: .*\n  %S+ test .*%-%-virtual%-time.*\nThis program is not "
+    assert.matches("^ Seed 1 fails: .*\n +%S+ test .*%-%-virtual%-time.*\n This program is not "
       .. "deterministic", ran.out)
-    local first, second = ran.out:match('first run: +at [%d.]+ s n0 sends c%d+ [^\n]*"inode (%d+)'
-      .. '.*second run: at [%d.]+ s n0 sends c%d+ [^\n]*"inode (%d+)')
+    local first, second = shell.flat(ran.out):match('first run: at [%d.]+ s n0 sends c%d+ .-"inode '
+      .. '(%d+).*second run: at [%d.]+ s n0 sends c%d+ .-"inode (%d+)')
     assert.not_equal(assert(first, ran.out), second)
     assert.matches("is not deterministic", sh.sim("shrink --operations 2 " .. LEAKY).out)
   end)
@@ -126,7 +127,7 @@ describe("a native program", function()
       local ran = sh.sim("explore --seeds 2 " .. LEAKY, "./forbid 438")
       assert.equal(1, ran.status)
       assert.matches("pidfd_getfd.*running in real time, so a finding may not repeat", ran.err)
-      assert.matches("^seed 1: INVALID.*%-%-real%-time.*may not repeat", ran.out)
+      assert.matches("^ Seed 1 fails.*%-%-real%-time.*may not repeat", shell.flat(ran.out))
     end)
   end)
 end)

@@ -30,7 +30,7 @@ describe("a service", function()
     local verdict, _, results = test("mode=late" .. KILL)
     assert.same({ "VALID", "valid" }, verdict)
     assert.equal("late values", results.warnings[1].kind)
-    assert.matches("^VALID", sh.sim("check").out)
+    assert.matches("✔ VALID", sh.sim("check").out)
     assert.same({ "INVALID", "history" }, (test("mode=deaf" .. KILL)))
   end)
 
@@ -38,7 +38,7 @@ describe("a service", function()
     local verdict, headline = test("mode=garbage --time-limit 2 --faults kill@1-2")
     assert.same({ "INVALID", "defect" }, verdict)
     assert.matches("nobody sent", headline)
-    assert.matches("^INVALID", sh.sim("check").out)
+    assert.matches("✘ INVALID", sh.sim("check").out)
   end)
 
   it("must show the work that it accepts after the faults", function()
@@ -138,7 +138,7 @@ describe("a service", function()
     assert.matches("raise %-%-recovery", remedies("mode=deaf" .. KILL))
     assert.matches("lower %-%-rate", remedies("mode=leak --time-limit 4 --rate 10 --seed 2"))
     assert.equal("", remedies(KILL))
-    assert.matches("\nIf [^\n]*raise %-%-recovery",
+    assert.matches("\n If .*raise%s+%-%-recovery",
       sh.sim("explore service.lua mode=leak --seeds 1 --no-shrink").out)
   end)
 
@@ -188,7 +188,7 @@ describe("a service", function()
     assert.same({ "INVALID", "exited" }, (test("mode=exit restart=yes --time-limit 3")))
     assert.same({ "INVALID", "exited" },
       (test("mode=segv restart=yes --time-limit 3 --faults pause@0-0.1")))
-    assert.matches("^INVALID", sh.sim("check").out)
+    assert.matches("✘ INVALID", sh.sim("check").out)
   end)
 
   it("has a story of such an exit", function()

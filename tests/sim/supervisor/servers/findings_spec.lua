@@ -25,7 +25,7 @@ describe("a real server", function()
   -- Shrinks a failing run. The command that comes of it must fail too. Returns the story.
   local function shrink(arguments)
     local out = sim("shrink " .. arguments).out
-    local command = assert(out:gsub("\\\n%s*", ""):match("\n  %./sim (test [^\n]*)"), out)
+    local command = assert(out:gsub("\\\n%s*", ""):match(".*  %./sim (test [^\n]*)"), out)
     assert.equal(1, sim(command).status, command)
     assert.not_matches("tcp_ack", out)
     assert.not_matches("seq=", out)
@@ -86,7 +86,8 @@ describe("a real server", function()
   end)
 
   it("works with explore on two threads, and with replay", function()
-    assert.matches("8 seeds: 8 valid", sim("explore redis.lua --seeds 8 --threads 2").out)
+    assert.matches("8 seeds: 8 valid",
+      sim("explore redis.lua --seeds 8 --threads 2 --verbose").out)
     local steps = sim("replay sentinel.lua --time-limit 1 --quiet-time 0.1").out
     assert.matches("tcp_data[^\n]*PING", steps)
     assert.is_nil(steps:find("tcp_ack") or steps:find("seq"))

@@ -89,7 +89,7 @@ describe("a service on Redis", function()
   it("fails by a wrong value that only probes show", function()
     assert.equal("INVALID history", (test("twice.lua --latency 30 --seed 2" .. KILL)))
     assert.matches('"probe":true', sh:read("store/latest/history.jsonl"))
-    assert.matches("^INVALID", sim("check").out)
+    assert.matches("✘ INVALID", sim("check").out)
   end)
 
   it("has the crashes of child processes reported", function()

@@ -27,6 +27,6 @@ end)
 it("the only row on a terminal says that a challenge with a long warning has passed", function()
   local result = { task = { name = "3e" },
     verdict = verdicts.new("DOUBT", "doubt", "with partitions: " .. ("a value lost; "):rep(30)) }
-  local row = require("sim.challenge.show").row(result, { width = 80, is_terminal = true }, false)
+  local row = require("sim.challenge.show").row(result, { width = 80 }, false)
   assert.matches("3e Passed, with warnings: with partitions: [^\n]*\n$", row)
 end)

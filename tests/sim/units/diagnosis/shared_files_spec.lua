@@ -36,7 +36,7 @@ describe("nodes that use the same path in virtual time", function()
   it("are told so before any other verdict", function()
     local text, status = sim("explore --seeds 1 --no-shrink" .. SMALL, "append")
     assert.equal(1, status)
-    assert.matches("^A simulator limit may be the cause%. n0: it wrote %S+, as n1 did.*INVALID",
+    assert.matches("^ A simulator limit may be the cause%. n0: it wrote %S+, as n1 did.*INVALID",
       text)
   end)
 

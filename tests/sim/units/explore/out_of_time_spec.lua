@@ -2,21 +2,18 @@
 
 local options = require "sim.options"
 local screen = require "sim.explore.search_screen"
-local terminal = require "cli.terminal"
 local totals_of = require "sim.explore.totals"
 
--- Returns the end of a search in a terminal, as one line.
+-- Returns the end of a search, as one line.
 local function shown(totals)
-  local texts, stdout, style = {}, io.stdout, terminal.style
+  local texts, stdout = {}, io.stdout
   local function write(_, text)
     table.insert(texts, text)
   end
   rawset(io, "stdout", { write = write })
-  terminal.style = function() return { is_terminal = true, width = 80 } end
   local is_done, why = pcall(screen.totals, totals, totals_of.verdict(totals),
     { run = options.describe({ "challenges/echo_1.lua" }), merge = true }, { workload = "echo" })
   rawset(io, "stdout", stdout)
-  terminal.style = style
   assert(is_done, why)
   return (table.concat(texts):gsub("%s+", " "))
 end

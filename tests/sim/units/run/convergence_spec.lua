@@ -144,9 +144,9 @@ describe("--converge", function()
     assert.is_false(one.results["valid?"])
     assert.is_true(one.results.workload["valid?"])
     local different = one.results.converged.different[1]
-    local text = screen.render(one):gsub("%s+", " ")
+    local text = screen.render(one, {}):gsub("%s+", " ")
     assert.matches("INVALID nodes differ in %d+ of %d+ keys", text)
-    assert.matches(("Differ key %d: "):format(different.name), text, 1, true)
+    assert.matches(("Differ: key %d: "):format(different.name), text, 1, true)
     for id, v in pairs(different.shown) do
       assert.matches(("%s at [%%w, ]*%s"):format(v == json.null and "nothing" or v, id), text)
     end
@@ -154,8 +154,8 @@ describe("--converge", function()
 
   it("says on the screen that nodes agree", function()
     local one = run("challenges/broadcast_3c.lua", "--converge")
-    local text = screen.render(one):gsub("%s+", " ")
-    assert.matches("Converged 3 nodes show the same: %d+ values", text)
+    local text = screen.render(one, {}):gsub("%s+", " ")
+    assert.matches("Converged: 3 nodes show the same: %d+ values", text)
   end)
 
   it("asks again where a node refuses, and does not pass one that keeps silent", function()

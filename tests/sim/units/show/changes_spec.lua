@@ -9,8 +9,8 @@ local FIGURES = { -- name, kind, before, now, the line
   { "more of them", "ratio", 1.5, 14.9, "1.50 14.9 ▲ 893 %" },
   { "about the same", "ratio", 1.5, 1.501, "1.50 1.50" },
   { "from nothing", "ratio", 0, 1.5, "0.0 1.50 ▲ from 0" },
-  { "most ms", "ms", 100, 1500, "100 1,500 ▲ 15 x" },
-  { "a little more", "ms", 100, 101, "100 101 ▲ 1.0 %" },
+  { "most ms", "ms", 100, 1500, "100 ms 1,500 ms ▲ 15 x" },
+  { "a little more", "ms", 100, 101, "100 ms 101 ms ▲ 1.0 %" },
   { "new", "count", nil, 1234, "1,234" },
   { "operations ok", "part", 1, 0.5, "100.00 % 50.00 % ▼ 50 %" },
 }
@@ -20,7 +20,7 @@ local function run(column, verdict, evidence)
   local figures = {}
   for _, figure in ipairs(FIGURES) do
     figures[#figures + 1] = figure[column]
-      and { label = figure[1], kind = figure[2], value = figure[column] } or nil
+      and { name = figure[1], kind = figure[2], value = figure[column] } or nil
   end
   verdict = verdict or { mark = "VALID", headline = "every echo came back" }
   return { fingerprint = tostring(column), figures = figures,
@@ -33,10 +33,11 @@ describe("./sim watch", function()
     local failed = { mark = "INVALID", headline = "1 value lost" }
     local before, now = run(3, failed), run(4, failed)
     for _, figure in ipairs(now.figures) do
-      figure.name, figure.is_minor = figure.label, figure.label == "operations ok"
+      figure.is_minor = figure.name == "operations ok"
     end
-    assert.matches("operations ok", changes.render(before, now, { is_terminal = true }))
-    assert.not_matches("operations ok", changes.render(nil, now, { is_terminal = true }))
+    assert.matches("operations ok", changes.render(before, now))
+    assert.not_matches("operations ok", changes.render(nil, now))
+    assert.matches("operations ok", changes.render(nil, now, { is_verbose = true }))
   end)
 
   it("shows how much each figure has changed", function()
@@ -50,9 +51,9 @@ describe("./sim watch", function()
   it("shows a change of the verdict, and what handlers raised", function()
     local bad = run(4, { mark = "INVALID", headline = "3 echoes wrong" },
       "Script errors: n1: x.lua:3: boom")
-    assert.matches(" ✘ INVALID %(was VALID%)  3 echoes wrong\n Script errors: n1: x.lua:3: boom\n",
-      changes.render(run(3), bad))
-    assert.matches("\n X INVALID  3 echoes wrong\n", changes.render(bad, bad, { ascii = true }))
+    assert.matches(" ✘ INVALID %(was VALID%)  3 echoes wrong Script errors: n1: x.lua:3: boom",
+      (changes.render(run(3), bad):gsub("\n+", "")))
+    assert.matches("\n X INVALID   3 echoes wrong\n", changes.render(bad, bad, { ascii = true }))
   end)
 
   it("breaks long errors between words, at the width of the terminal", function()
@@ -66,15 +67,15 @@ describe("./sim watch", function()
   end)
 
   it("shows no figures when it is the same run", function()
-    assert.equal(" No change: every message is the same as in the last run.\n"
-      .. " ✔ VALID  every echo came back\n",
+    assert.equal(" No change: every message is the same as in the last run.\n "
+      .. ("─"):rep(78) .. "\n ✔ VALID     every echo came back\n",
       changes.render(run(3), run(3)))
   end)
 
   it("shows a metric that has changed, although the messages are the same", function()
     local function measuring(size)
       local measured = run(3)
-      table.insert(measured.figures, { label = "size, mean", kind = "own", value = size })
+      table.insert(measured.figures, { name = "size, mean", kind = "own", value = size })
       return measured
     end
     assert.matches("\n size, mean +3\n", changes.render(run(3), measuring(3)))

@@ -12,11 +12,16 @@ local function failure(...)
   return accounts.with(accounts.new("INVALID", "history", "1 value lost"), { ... })
 end
 
-local function render(account, view)
-  local page = pages.new({ width = 80, is_terminal = true })
-  view.form, view.step = "aligned", STEP
+local function render(account, view, style)
+  local page = pages.new(style or {})
+  page:line("the header")
+  view.step = STEP
   result.add(page, account, view)
   return page:text(), #page.lines
+end
+
+local function words(count)
+  return ("word "):rep(count) .. "end"
 end
 
 describe("an account", function()
@@ -35,18 +40,45 @@ describe("an account", function()
   end)
 end)
 
-describe("evidence that does not fit", function()
+describe("a finding that does not fit", function()
   local account = failure(items.new("wrong result", "Wrong", "the first"),
-    items.new("defect", "Long", ("word "):rep(400) .. "end"))
+    items.new("defect", "Long", words(400)), items.new("remark", "Short", "the last"))
 
-  it("moves above the verdict if no option would show it", function()
-    assert.matches("Long: word.* end\n.* INVALID .*Wrong: the first\n.*Scroll up to see more "
-      .. "evidence.\n Next:  ./sim shrink mine.lua\n$", (render(account, {})))
+  it("is counted, and leaves its rows to later findings", function()
+    assert.matches("\n Wrong: the first\n Short: the last\n\n Add --verbose to see 1 more "
+      .. "finding.\n Next:  ./sim shrink mine.lua\n", (render(account, {})), 1, true)
   end)
 
-  it("is cut and named if an option shows it", function()
-    local text, rows = render(account, { verbose_option = "--verbose" })
-    assert.matches("Wrong: the first\n Long: word.*Add %-%-verbose to see more evidence", text)
+  it("is shown whole by --verbose", function()
+    assert.matches("Wrong: the first\n Long: word.* end\n Short: the last\n\n Next:",
+      (render(account, {}, { is_verbose = true })))
+  end)
+
+  it("is cut if it is the cause, so that the verdict stays in view", function()
+    local text, rows = render(failure(items.new("cause", "Long", words(400))), {})
+    assert.matches("INVALID.*Long: word.*Add %-%-verbose to see the rest", text)
+    assert.equal(pages.ROWS + 2, rows) -- the header and its rule scroll away
+  end)
+end)
+
+describe("the figures", function()
+  local view = { figures = { { " figures", " 1", " 2", " 3", " 4" }, { " faults" } } }
+
+  local function with_cause(count)
+    return render(failure(items.new("cause", "Long", words(count))), view)
+  end
+
+  it("are shown if everything fits", function()
+    assert.matches("figures.*faults.*INVALID", (with_cause(10)))
+  end)
+
+  it("are left out, the longest table first, if that keeps the header in view", function()
+    local text, rows = with_cause(180)
+    assert.matches("^ the header\n\n faults\n.* end\n\n Add %-%-verbose to see all figures", text)
     assert.is_true(rows <= pages.ROWS)
+  end)
+
+  it("stay if the header scrolls away without them too", function()
+    assert.matches("figures.*faults.*INVALID", (with_cause(400)))
   end)
 end)

@@ -1,6 +1,7 @@
 -- sim.show.screen, for histories and styles that no small run has. Whole screens are in
 -- tests/sim/screens.
 
+local copy_of = require "sim.base.copy"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local verdicts = require "sim.show.verdict"
@@ -10,7 +11,7 @@ local printer = require "sim.options.printer"
 local results = require "sim.run.results"
 local screen = require "sim.show.screen"
 
--- Renders a run of some operations, as ./sim would.
+-- Renders a run of some operations, as ./sim test --verbose would.
 local function render(ops, changes, style)
   changes = changes or {}
   local args = changes.args or { "-w", "broadcast", "--bin", "./node challenges/broadcast_3e.lua",
@@ -27,7 +28,7 @@ local function render(ops, changes, style)
     command = printer.command(opts),
   }
   run.results, run.details = results.build(run)
-  return screen.render(run, style), run
+  return screen.render(run, copy_of(style or {}, { is_verbose = true })), run
 end
 
 -- Returns the evidence of a run in sentences, as the report and --json have it.
@@ -83,7 +84,7 @@ describe("the screen", function()
       for line in text:gmatch("[^\n]+") do
         assert.is_true(format.columns(line) <= width, line)
       end
-      assert.equal(width >= 70, text:find(" p99") ~= nil and text:find(" max") ~= nil)
+      assert.equal(width >= 70, text:find(" p99 +max") ~= nil)
     end
     assert.equal(render(good_run(), changes, { width = 40 }),
       render(good_run(), changes, { width = 20 }))
@@ -115,8 +116,8 @@ describe("the screen", function()
     has(text, "INVALID 1 problem in the nodes Nodes") -- the rest follows from that
     has(render(h.ops, { args = { "--bin", "x", "--availability", "0.9" } }),
       "INVALID no cas succeeded, availability 0.5000 is below the required 0.9")
-    has(text, "Nodes n3 at 1.250 s: not JSON: ?[31moops")
-    has(text, "Errors abort 1 · temporarily_unavailable 1")
+    has(text, "Nodes: n3 at 1.250 s: not JSON: ?[31moops")
+    has(text, "Errors: abort 1 · temporarily_unavailable 1")
     has(text, "0.5000 · 2 of 4 operations ok")
   end)
 
@@ -136,8 +137,8 @@ describe("the screen", function()
         text = "it has no echo" },
       { kind = "script errors", count = 1200, node = "n3", text = "mine.lua:7: oops" },
     } })
-    has(text, "Script errors 1,200, starting with n3: mine.lua:7: oops "
-      .. "(store/broadcast/1/node-logs/n3.log) Malformed replies n2 at 1.500 s: it has no echo")
+    has(text, "Script errors: 1,200, starting with n3: mine.lua:7: oops "
+      .. "(store/broadcast/1/node-logs/n3.log) Malformed replies: n2 at 1.500 s: it has no echo")
   end)
 
   it("draws how stable latencies are distributed", function()

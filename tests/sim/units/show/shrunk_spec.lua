@@ -16,7 +16,7 @@ describe("a shrunk finding", function()
     end }
     local text = shrunk.render(assert(shrinker.run(opts,
       { given = {}, args = {}, faults = { "partition" } }, progress)), {})
-    assert.matches("\nThe time for shrinking ran out, so a smaller run may fail too.\n"
-      .. "To resume shrinking:\n", text)
+    assert.matches("\n The time for shrinking ran out, so a smaller run may fail too.\n"
+      .. " To resume shrinking:\n", text)
   end)
 end)
