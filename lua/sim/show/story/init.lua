@@ -369,6 +369,9 @@ function story.build(run, is_open, passing, fails_without_reloads)
   if is_open and not problem and finding.first({ finding.symptom(run.decision.cause) },
     "script error") then
     self.raised = script_errors.moment(run)
+    if self.raised and not lists.find(run.decision.findings, finding.refutes_history) then
+      proof.end_us = self.raised.time_us -- no later step shows an effect of the error
+    end
   end
   local record = is_open and steps.read(run, self.journal)
   if run.opts.engine.server then
