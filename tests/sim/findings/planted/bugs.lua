@@ -87,7 +87,7 @@ plant("r15 applies a retry twice", RAFT,
   { "lua/hearsay/raft/sessions.lua", "or session.marks[number] then", "then" })
 
 plant("r16 half is a quorum", RAFT,
-  { "lua/hearsay/raft/server.lua", "#node.ids // 2 + 1", "(#node.ids + 1) // 2" })
+  { "lua/hearsay/raft/server.lua", "#cluster.ids // 2 + 1", "(#cluster.ids + 1) // 2" })
 
 plant("r19 ignores the previous term", RAFT,
   { FOLLOWER, "prev < log.base or log:has(prev, body.prev_term, body.prev_time_us)",
@@ -112,7 +112,7 @@ plant("r23 a deposed leader appends", RAFT,
 plant("r24 skips a change when short of memory", DURABLE,
   { MACHINE, "xpcall(self.callback, dispatch.report_error, operation)",
     "pcall(self.callback, operation)" },
-  { MACHINE, "shortage.check(shortages, not errors.is(err) and err)", "" })
+  { MACHINE, "shortage.check(shortages, not is_refusal and err)", "" })
 
 plant("r25 counts a new disk for a late answer", DURABLE,
   { PEER, "then note_new_disk(self)", "then" },
