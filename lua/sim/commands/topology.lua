@@ -46,7 +46,7 @@ local topology = {
   operand = { name = "NAME" },
   options = {
     { name = "node-count", takes = "N", parse = kinds.integer(1, kinds.MAX_NODES),
-      shown = "25, or those of an edge list", help = "Number of nodes, called n0, n1, .." },
+      shown = "25, or those of a graph file", help = "Number of nodes, called n0, n1, .." },
     { name = "nodes", takes = "LIST", parse = node_ids.kind, shown = "n0, n1, ..",
       help = "Node ids" },
     { name = "seed", takes = "N", parse = kinds.integer(0, math.maxinteger), default = 1,
@@ -133,19 +133,11 @@ end
 ---@param opts table
 ---@return string[]
 local function ids_of(opts)
-  local name = opts.operand
-  if not opts.node_count and opts.nodes then
-    return opts.nodes
-  elseif not opts.node_count and graph.is_edge_list(name) then
-    local ids = graph.nodes_in(name)
-    local why = not opts.dot and graph.why_too_many(ids) -- --dot measures nothing
-    if why then -- only a warning, since a graph with small parts is quick to measure
-      pages.complain(("hearsay: warning: %s: %s. Measuring it can take hours; Ctrl-C ends that.")
-        :format(format.clean(name), why))
-    end
-    return ids
+  if opts.node_count then
+    return node_ids.numbered(opts.node_count)
   end
-  return node_ids.numbered(opts.node_count or DEFAULT_NODES)
+  return opts.nodes or graph.is_edge_list(opts.operand) and graph.cluster_nodes(opts.operand)
+    or node_ids.numbered(DEFAULT_NODES)
 end
 
 -- Builds a graph. A Lua graph file has two uses: --topology runs it once, whereas a script that
@@ -182,12 +174,12 @@ local function of_name(opts)
   end
   local name = opts.operand
   reading(name, function() return failure.need(graph.kind(name)) end)
-  local ids = reading(name, ids_of, opts)
+  local ids = ids_of(opts)
   local net = opts.network and reading(opts.network, network.build, opts.network, ids)
     or { regions = {}, region_of = {} }
   local built = reading(name, build, name, ids, opts.seed, net.region_of)
   local why_apart, notes = graph.why_apart(built.neighbours, ids), built.notes
-  if graph.is_file(name) then
+  if name:find("%.lua$") then -- the links of other graphs have both directions
     local both, one_way = checks.both_ways(built.neighbours, ids)
     if one_way then
       local is_refused = why_apart ~= nil

@@ -9,6 +9,7 @@ local graphs = require "hearsay.internal.graph"
 local interrupts = require "sim.base.interrupts"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
+local node_ids = require "sim.options.node_ids"
 local sources = require "sim.base.sources"
 local topology = require "hearsay.topology"
 local topology_names = require "hearsay.topology.names"
@@ -17,6 +18,7 @@ local user_code = require "sim.base.user_code"
 local graph = {}
 
 local NAMED = 8 -- the maximum number of nodes that a message lists
+local parsed = {} -- the last graph file, which gives a command its nodes and each run its links
 
 ---@alias sim.graph.Neighbours hearsay.internal.graph.Neighbours
 ---@alias sim.graph.Graph hearsay.internal.graph.Graph
@@ -127,7 +129,7 @@ end
 ---@return hearsay.internal.graph.Host
 function graph.host(seed, regions)
   return { read = sources.read, run = run_file, seed = seed, regions = regions,
-    describe_error = user_code.describe }
+    describe_error = user_code.describe, max_nodes = kinds.MAX_NODES, parsed = parsed }
 end
 
 --- Builds a graph. Raises a failure that says what is wrong with a file.
@@ -180,52 +182,32 @@ end
 
 graph.why_apart = checks.why_apart
 
---- The nodes that an edge list names, in natural order. Raises a failure if it is malformed.
+--- Returns the nodes of a graph file, in natural order. Raises a failure that names the file if a
+--- cluster cannot have these nodes.
 ---@param path string
----@return string[]
-function graph.nodes_in(path)
-  return graphs.nodes_in(path, graph.host())
-end
-
---- Returns why the simulator cannot have all the nodes of a graph, or nil if it can.
----@param ids string[]
----@return string?
-function graph.why_too_many(ids)
-  return #ids > kinds.MAX_NODES and ("it has %s nodes, and the simulator's limit is %s")
-    :format(format.whole(#ids), format.whole(kinds.MAX_NODES)) or nil
-end
-
---- Returns the nodes that a graph file gives to a cluster. Raises a failure that names the file if
---- there are too many.
----@param path string
----@return string[]? # nil if the file is malformed, which is reported when the graph is built
+---@return string[]? # nil if the file is invalid, which is reported when the graph is built
 function graph.cluster_nodes(path)
-  local ids = failure.catch(graph.nodes_in, path)
-  local why = ids and graph.why_too_many(ids)
+  local ids, why, status = failure.catch(graphs.nodes_in, path, graph.host())
+  why = ids and ids[1] and select(2, node_ids.kind(table.concat(ids, ","))) or status and why
   if why then
+    sources.reject(path)
     failure.raise(("%s: %s"):format(path, why), failure.BAD_OPTIONS)
   end
   return ids
 end
 
 --- Returns the option, --node-count or --nodes, that makes a run use the nodes of a graph. It is
---- for runs where the user has given neither. Ids such as n0, n1, n7 have a gap that is probably a
---- typo, so the default ids are kept, and the run then reports the unknown id.
+--- for runs where the user has given neither.
 ---@param ids string[] the ids in the graph
----@param default string[] the default ids
 ---@return string name # the option's name
 ---@return string text # the option's value
-function graph.nodes_option(ids, default)
-  local is_counted, has_default = true, false
+function graph.nodes_option(ids)
   for i, id in ipairs(ids) do
-    is_counted = is_counted and id == "n" .. i - 1
-    has_default = has_default or id:find("^n%d+$") ~= nil
+    if id ~= "n" .. i - 1 then
+      return "nodes", table.concat(ids, ",")
+    end
   end
-  local is_from_one = ids[1] == "n1" and ids[#ids] == "n" .. #ids and #ids >= #default
-  if is_counted then
-    return "node-count", tostring(#ids)
-  end
-  return "nodes", table.concat((is_from_one or not has_default) and ids or default, ",")
+  return "node-count", tostring(#ids)
 end
 
 return graph

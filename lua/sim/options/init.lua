@@ -78,7 +78,7 @@ function options.with_nodes(opts, ids)
   if not (ids and ids[1]) then
     return opts
   end
-  local option, text = graph.nodes_option(ids, opts.nodes)
+  local option, text = graph.nodes_option(ids)
   if option == "node-count" then
     return description.vary(opts, { [option] = #ids })
   end

@@ -59,9 +59,7 @@ function Layout:neighbours()
   self.graph = self.graph or reading("topology", opts.topology, function(name)
     local built = graph.build(name, opts.nodes, opts.seed, self.net and self.net.region_of)
     local why = graph.is_file(name) and graph.why_apart(built.neighbours, opts.nodes)
-    if why then -- a misread line may be the cause
-      failure.raise(built.warning and why .. "; " .. built.warning or why)
-    end
+    failure.need(not why, why)
     return built
   end)
   return self.graph.neighbours

@@ -9,7 +9,6 @@ local kinds = require "sim.base.kinds"
 local limits = require "sim.options.limits"
 local lists = require "sim.base.lists"
 local maelstrom = require "sim.options.maelstrom"
-local node_ids = require "sim.options.node_ids"
 local option_table = require "sim.options.table"
 local program = require "cli.program"
 local sorted = require "hearsay.sorted"
@@ -209,11 +208,8 @@ local function take_nodes_of_file(opts, command)
     graph.is_edge_list)
   if files[1] and not (opts.given.nodes or opts.node_count or opts.live) then
     local ids = graph.cluster_nodes(files[1]) or opts.nodes
-    local option, text = graph.nodes_option(ids, opts.nodes)
-    local _, why = failure.catch(take_option, opts, flags_of(command)["--" .. option], text)
-    if why then -- the user has not typed that option, so the error names the file
-      refuse("%s: %s", files[1], select(2, node_ids.kind(text)) or why)
-    end
+    local option, text = graph.nodes_option(ids)
+    take_option(opts, flags_of(command)["--" .. option], text)
     opts.has_nodes_of_file = true
   end
 end

@@ -19,8 +19,6 @@ local own_topology = {
   IGNORED = "ignored topology",
   --- The kind of the warning when a challenge ignores the latencies in the script's graph file.
   LATENCIES = "unused latencies",
-  --- The kind of the warning about a suspicious line in the file of --topology.
-  FILE = "graph file",
 }
 
 --- Returns the built-in graph or the graph file that the nodes say they use, if any.
@@ -166,7 +164,7 @@ end
 ---@param run sim.Run
 ---@return string[]
 function own_topology.notes(run)
-  local kinds = { own_topology.IGNORED, own_topology.LATENCIES, own_topology.FILE, "node warnings" }
+  local kinds = { own_topology.IGNORED, own_topology.LATENCIES, "node warnings" }
   local notes, policy = lists.map(run.warnings, function(warning)
     return lists.contains(kinds, warning.kind)
       and ("warning: %s: %s"):format(warning.node, warning.text) or nil

@@ -26,6 +26,9 @@ for name, text in pairs({
   ["slow.txt"] = "n0 n2 700\nn2 n3 700\nn3 n1 700\nn3 n4 700\n",
   ["names.txt"] = "ann cy\ncy dan\ndan bob\ndan eve\n",
   ["counted.txt"] = "4 3\n0 1\n1 2\n2 3\n",
+  ["numbers.txt"] = "1 3\n3 4\n4 2\n4 5\n",
+  ["links.gml"] = "graph [ edge [ source 0 target 2 ] edge [ source 2 target 3 ]\n"
+    .. "edge [ source 3 target 1 ] edge [ source 3 target 4 ] ]",
   ["stranger.txt"] = "n0 n9\n", ["apart.txt"] = "n0 n1\n",
   ["table.lua"] = "return " .. TABLE, ["one_way.lua"] = "return " .. ONE_WAY,
   ["drawn.lua"] = "return function(ids, random) random:shuffle(ids) "
@@ -108,7 +111,7 @@ describe("in each host, the topology", function()
     { "function(ids) local graph = {} for i, id in ipairs(ids) do graph[id] = "
       .. "{ ids[i // 2], ids[9], ids[2 * i], i < 3 and ids[2 * i + 1] } end return graph end",
       TREE },
-    { '"counted.txt"', "n0-n1 n1-n2 n2-n3 n3-n4", "line 1: " },
+    { '"counted.txt"', "", 'line 1: is ' }, { '"numbers.txt"', OWN }, { '"links.gml"', OWN },
     { ONE_WAY, TREE, "one-way links: n0 to n1" },
     { '"one_way.lua"', TREE, "one-way links: n0 to n1" },
     { '{ a = { "b", "c", "d", "e" } }', STAR, "one-way links: n0 to n1" },
@@ -217,13 +220,6 @@ describe("a warning names", function()
     local words, text = "challenges/broadcast_3a.lua topology=line", "does not read its arguments"
     assert.matches(text, select(2, HOSTS.process(words)))
     assert.matches(text, select(2, require("sim.options").describe({ "--bin", words }))[1])
-  end)
-
-  it("a line of --topology that may be a count", function()
-    local path = sh:path("counted.txt")
-    assert.matches('line 1: "4 3"', bench.valid("challenges/broadcast_3b.lua",
-      "--time-limit 2 --topology " .. path).warnings[1].text)
-    assert.matches('warning: line 1: "4 3"', sh:run("./sim topology " .. path).err)
   end)
 
   it("one-way links in the given graph", function()

@@ -41,8 +41,8 @@ end
 ---@param ids string[]
 ---@return string
 function checks.unknown(name, ids)
-  local shown = require("hearsay.internal.graph_file.rows").shown
-  return ("there is no node %s; the nodes are %s"):format(shown(tostring(name)),
+  local shown = require("cli.layout").clean(tostring(name):sub(1, 200))
+  return ("there is no node %s; the nodes are %s"):format(shown,
     #ids > NAMED and ids[1] .. " to " .. ids[#ids] or table.concat(ids, ", "))
 end
 

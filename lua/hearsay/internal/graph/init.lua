@@ -4,6 +4,7 @@
 local checks = require "hearsay.internal.graph.checks"
 local expect = require "hearsay.internal.expect"
 local failure = require "hearsay.internal.failure"
+local json = require "hearsay.json"
 local lists = require "hearsay.internal.lists"
 local names = require "hearsay.internal.graph.names"
 local topology = require "hearsay.topology"
@@ -15,8 +16,8 @@ local topology_names = require "hearsay.topology.names"
 ---@class hearsay.internal.graph.Graph
 ---@field neighbours hearsay.internal.graph.Neighbours
 ---@field latencies sim.graph.Edge[] the links for which the graph's file gives a latency
+---@field warning? string what is wrong with the graph as a script's topology
 ---@field notes? string[] notes for the user on how the graph's file was interpreted
----@field warning? string a warning about a line of the file that may have been misread
 
 ---@class hearsay.internal.graph.Host
 ---@field read fun(path: string): string?, string? returns a file's text, or nil and an error
@@ -25,6 +26,16 @@ local topology_names = require "hearsay.topology.names"
 ---@field seed? integer the seed for random graphs. The default is 1, so that all nodes build the
 ---   same graph
 ---@field regions? table<string, string> the region of each node
+---@field max_nodes? integer the number of nodes that a graph file may have
+---@field parsed? hearsay.internal.graph.Parsed lets the host parse a graph file only once
+
+--- The last graph file, and the outcome of parsing it.
+---@class hearsay.internal.graph.Parsed
+---@field path? string
+---@field bytes? string
+---@field file? hearsay.graph_file.Links
+---@field why? string
+---@field status? integer
 
 local graph = {}
 
@@ -82,39 +93,63 @@ local function run(path, host)
   return made
 end
 
----@param text string
+---@param path string
+---@param host hearsay.internal.graph.Host
+---@return hearsay.graph_file.Links
+local function parse(path, host)
+  local bytes, last = read(path, host), host.parsed or {}
+  if last.path ~= path or last.bytes ~= bytes then
+    local graph_file = require "hearsay.internal.graph_file"
+    last.file, last.why, last.status = failure.catch(graph_file.parse, path, bytes, host.max_nodes)
+    last.path, last.bytes = path, bytes
+  end
+  return failure.need(last.file, last.why, last.status)
+end
+
+-- Maps the ids in a file to those of the cluster. They stay the same if it has them all.
+---@param file hearsay.graph_file.Links
 ---@param ids string[]
----@return hearsay.internal.graph.Graph
-local function of_text(text, ids)
-  local file, places, rows, latencies = require "hearsay.internal.graph_file", {}, {}, {}
-  for place, id in ipairs(ids) do
-    places[id], rows[id] = place, {}
-  end
-  local found = file.parse(text, function(name)
-    return (places[name] or places[file.id_of(name)]) ~= nil
-  end)
-  local id_of = names.to_ids(names.of_file(found), ids)
-  local function node_of(name, line)
-    return id_of[name] or id_of[file.id_of(name)] or failure.raise(
-      ("line %d: %s (see --node-count and --nodes)%s"):format(line, checks.unknown(name, ids),
-        found.warning and "; " .. found.warning or ""))
-  end
-  for _, node in ipairs(found.nodes) do
-    node_of(node.name, node.line)
-  end
-  for _, edge in ipairs(found.edges) do
-    edge.from, edge.to = node_of(edge.from, edge.line), node_of(edge.to, edge.line)
-    table.insert(rows[edge.from], edge.to)
-    table.insert(rows[edge.to], edge.from)
-    if edge.latency then
-      table.insert(latencies, edge)
+---@return table<string, string>
+local function ids_for(file, ids)
+  local id_of, same = {}, names.to_ids({}, ids)
+  local is_same = not lists.find(file.nodes, function(node) return not same[node.id] end)
+  local by_name = is_same and same or names.to_ids(lists.map(names.of_file(file), function(id)
+    return file.by_id[id].name
+  end), ids)
+  for _, node in ipairs(file.nodes) do
+    id_of[node.id] = by_name[node.name] or by_name[node.id]
+    if not id_of[node.id] then
+      require("hearsay.internal.graph_file.refuse")(node.place,
+        checks.unknown(node.name, ids):gsub("%%", "%%%%") .. " (see --node-count and --nodes)")
     end
   end
-  for _, id in ipairs(ids) do
-    table.sort(rows[id], function(a, b) return places[a] < places[b] end)
+  return id_of
+end
+
+---@param file hearsay.graph_file.Links
+---@param ids string[]
+---@return hearsay.internal.graph.Graph
+local function of_file(file, ids)
+  local id_of, node_of, neighbours = ids_for(file, ids), {}, {}
+  for _, node in ipairs(file.nodes) do
+    node_of[id_of[node.id]] = node
   end
-  return { neighbours = of_table(rows, ids).neighbours, latencies = latencies, notes = found.notes,
-    warning = found.warning }
+  for _, id in ipairs(ids) do
+    neighbours[id] = json.array()
+  end
+  for _, id in ipairs(ids) do -- each list thus gets the order of the ids
+    for other in pairs(node_of[id] and node_of[id].linked or {}) do
+      table.insert(neighbours[id_of[other.id]], id)
+    end
+  end
+  local latencies = file.latencies.edges
+  if lists.find(file.nodes, function(node) return id_of[node.id] ~= node.id end) then
+    latencies = lists.map(latencies, function(edge)
+      return { from = id_of[edge.from], to = id_of[edge.to], latency = edge.latency }
+    end)
+  end
+  return { neighbours = neighbours, latencies = latencies,
+    notes = lists.append({ file.form }, { file.latencies:note() }) }
 end
 
 --- Returns the lower-case name of a built-in graph, given its name or its function in
@@ -154,7 +189,7 @@ function graph.resolve(wanted, ids, host)
   elseif wanted:find("%.lua$") then
     return graph.resolve(run(wanted, host), ids, host)
   end
-  return of_text(read(wanted, host), ids)
+  return of_file(parse(wanted, host), ids)
 end
 
 --- Builds the graph that a script has chosen, and makes every link two-way, because policies send
@@ -163,14 +198,14 @@ end
 ---@param ids string[]
 ---@param host hearsay.internal.graph.Host
 ---@return hearsay.internal.graph.Graph
----@return string? warning reports a doubtful line of the file, disconnected parts and one-way links
+---@return string? warning reports disconnected parts and one-way links
 function graph.for_script(wanted, ids, host)
   local built = graph.resolve(wanted, ids, host)
   if graph.name_of(wanted) then
     return built
   end
   local both, one_way = checks.both_ways(built.neighbours, ids)
-  local warnings = lists.append({ built.warning }, { checks.why_parted(both, ids) })
+  local warnings = { checks.why_parted(both, ids) }
   if one_way then
     table.insert(warnings, one_way .. "; they count in both directions")
   end
@@ -188,10 +223,7 @@ function graph.nodes_in(path, host)
     local made = run(path, host)
     return type(made) == "table" and names.of_table(made) or {}
   end
-  local file = require "hearsay.internal.graph_file"
-  return names.of_file(file.parse(read(path, host), function(name)
-    return file.id_of(name):find("^n%d+$") ~= nil
-  end))
+  return names.of_file(parse(path, host))
 end
 
 --- Returns the centre of a graph that is a star, or nil for any other shape. With two nodes, the

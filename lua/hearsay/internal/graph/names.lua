@@ -62,16 +62,13 @@ function names.of_table(neighbours)
   return in_order(set)
 end
 
---- The names in a file, in natural order.
----@param found sim.graph.File
+--- The ids of a file's nodes, in natural order.
+---@param file hearsay.graph_file.Links
 ---@return string[]
-function names.of_file(found)
-  local set, id_of = {}, require("hearsay.internal.graph_file").id_of
-  for _, node in ipairs(found.nodes) do
-    set[id_of(node.name)] = true
-  end
-  for _, edge in ipairs(found.edges) do
-    set[id_of(edge.from)], set[id_of(edge.to)] = true, true
+function names.of_file(file)
+  local set = {}
+  for _, node in ipairs(file.nodes) do
+    set[node.id] = true
   end
   return in_order(set)
 end

@@ -1,88 +1,87 @@
---- Reads links that are drawn as arrows.
+--- Reads lines in which an arrow or a colon leads from a node to its neighbours.
 ---
----     a -> b          a -- b 20          a -> b, c          a <-> b <-> c          n0-n1
+---     a -> b, c        a -- b 20        a <-> b <-> c        n0-n1        a: b c
 
-local edge_list = require "hearsay.internal.graph_file.edge_list"
-local failure = require "hearsay.internal.failure"
+local cells = require "hearsay.internal.graph_file.cells"
+local latencies = require "hearsay.internal.graph_file.latencies"
 local lists = require "hearsay.internal.lists"
+local refuse = require "hearsay.internal.graph_file.refuse"
 
-local ARROWS = { "<?[-=]+>", "<%-+", "<>", "%s%-+%s", "%s–%s", "%s—%s", "→", "←", "↔" }
+local ARROWS = { "<?[-=]+>", "<%-+", "%s%-%-+%s", "→", "←", "↔" }
+local LATENCY = { title = "the ends of the lines" }
 
 local arrows = {}
 
--- Puts spaces around a dash that links two nodes, as in "n0-n1". Names can contain dashes too, so
--- this changes only two unambiguous kinds of line: numbered nodes joined by dashes, with an
--- optional latency, and exactly two words joined by dashes.
----@param text string
+-- Replaces each arrow with a line feed. Names can contain dashes too, so a dash is an arrow only
+-- between spaces, between numbered nodes, or in a line with two words and nothing else.
+---@param line string
 ---@return string
-local function with_spaced_dashes(text)
-  local plain = text:gsub("–", "-"):gsub("—", "-")
-  local chain, rest = plain:match("^%s*(n?%d+%-[-n%d]*%d)(.*)$")
-  if chain and (rest:find("^[%s;]*$") or rest:find("^[%s,;:]+[%d.]+ ?m?s?%s*$")) then
-    return chain:gsub("%-+", " - ") .. rest:gsub("^[%s,;:]+", " ")
+local function mark_arrows(line)
+  local dashed = line:gsub("–", "-"):gsub("—", "-")
+  local chain, rest = dashed:match("^%s*(n?%d+%-[-n%d]*%d)(.*)$")
+  if chain and (rest:find("^;?$") or rest:find("^[%s,;:]+[%d.]+ ?m?s?$")) then
+    return chain:gsub("%-+", "\n") .. rest:gsub("^[%s,;:]+", " ")
+  elseif dashed:find("^%s*[%w_]+%-+[%w_]+$") then
+    return (dashed:gsub("%-+", "\n"))
   end
-  local from, to = plain:match("^%s*([%w_]+)%-+([%w_]+)%s*$")
-  return from and from .. " - " .. to or text
-end
-
--- Splits a line at its arrows, and returns the list of words in each piece.
----@param text string
----@return string[][]
-local function groups_of(text)
-  text = with_spaced_dashes((text:gsub("%s#.*", "")))
+  line = line:find("[,|\t]") and line or dashed:gsub(" %- ", "\n")
   for _, arrow in ipairs(ARROWS) do
-    text = text:gsub(arrow, "\n")
+    line = line:gsub(arrow, "\n")
   end
-  return lists.map(lists.matches(text .. "\n", "([^\n]*)\n"), function(group)
-    return lists.matches(group:gsub(":%s", " "):gsub("(%d) +(m?s)%f[%W]", "%1%2"), '[^%s,;"]+')
-  end)
+  return line
 end
 
--- Removes a latency from the words after a line's last arrow, and returns it. In "0 -> 1, 2" the
--- last number is a node, not a latency.
----@param groups string[][]
+--- Returns the nodes of a line, each but the last of which is linked to the next; then the
+--- neighbours of the last node, and the latency. Returns nil if the line has another form.
+---@param line string
+---@return string[]? chain
+---@return string[]? neighbours
+---@return string? latency
+function arrows.parse(line)
+  local quoted = {} -- a quoted name is set aside, and \1 with its index stands for it
+  line = line:gsub('"([^"]*)"', function(name) return "\1" .. #lists.append(quoted, { name }) end)
+  local function names_in(text)
+    return lists.map(lists.matches(text, "[^%s,;%[%]]+"), function(word)
+      return quoted[tonumber(word:match("^\1(%d+)$"))] or word:match("^'(.+)'$") or word
+    end)
+  end
+  local node, list = line:match("^%s*([^%s:,;]+)%s*:(.*)$")
+  if node and not list:find("[:(){}=>]") and not list:find("^%S*%s%-%-%s") then
+    return names_in(node), names_in((list:gsub("%sand%s", " ")))
+  end
+  local before, last = mark_arrows(line):match("^(.*\n)([^\n{[]*)$")
+  local chain = names_in(before or "")
+  if not before or #chain ~= select(2, before:gsub("\n", "")) then
+    return nil
+  end
+  local name, latency = last:match("^%s*([^%s,]-):?%s+(%d[^;]*);?$")
+  if name and name ~= "" and latencies.number(latency) then
+    return chain, names_in(name), latency
+  end
+  return not last:find("[^%s,;]%s+[^%s,;]") and chain or nil, names_in(last)
+end
+
 ---@param text string
----@return string?
-local function take_latency(groups, text)
-  local last = groups[#groups]
-  local lists_numbers = groups[1][1]:find("^%d") and text:find(",")
-  if #last == 2 and last[2]:find("^%d") and not lists_numbers then
-    return table.remove(last)
-  end
-  return nil
-end
-
---- Reads the rows as arrows. Returns nil unless every row has an arrow and no `{` or `[`, and each
---- arrow has exactly one node before it. Raises a failure that names the line if a row is invalid.
----@param rows sim.graph.Row[]
----@return sim.graph.File?
-function arrows.read(rows)
-  local links = {}
-  for _, row in ipairs(rows) do
-    local groups = groups_of(row.text)
-    if not groups[2] or #groups[1] ~= 1 or row.text:find("[{[]") then
-      return nil
+---@param graph hearsay.graph_file.Links
+function arrows.read(text, graph)
+  graph.form = "each link counts in both directions"
+  for line, number in cells.lines(text) do
+    local chain, neighbours, latency = arrows.parse(line)
+    if not (chain and chain[1] and neighbours) then
+      return refuse(number, 'expected a line such as "a: b c", "a -> b, c" or "a -- b 20", got '
+        .. '"%s". Put names with spaces in quotes, and # before a title', line)
+    elseif latency and line:find("^%s*%d+%D+%d+%s+%d+$") then
+      refuse(number, 'is the last number a neighbour or a latency? Write "0 -> 1, 2" or '
+        .. '"0 -> 1 2ms"')
     end
-    local latency = take_latency(groups, row.text)
-    for i = 2, #groups do
-      if #groups[i - 1] ~= 1 then
-        return nil
-      end
-      for _, to in ipairs(groups[i]) do
-        table.insert(links, { number = row.number, text = row.text, width = 3,
-          cells = { groups[i - 1][1], to, latency } })
-      end
+    for i = 2, #chain do
+      graph:link(chain[i - 1], chain[i], number, latency, LATENCY)
+    end
+    graph:node(chain[#chain], number).is_listed = true
+    for _, neighbour in ipairs(neighbours) do
+      graph:link(chain[#chain], neighbour, number, latency, LATENCY)
     end
   end
-  for _, row in ipairs(rows) do
-    if row.text:find("^%s*%d+%D+%d+%s+%d+%s*$") then
-      failure.raise(('line %d: is the last number a neighbour or a latency? Write "0 -> 1, 2" or '
-        .. '"0 -> 1 2ms"'):format(row.number))
-    end
-  end
-  local found = edge_list.read(links, { from = 1, to = 2, names = {}, first = 1 })
-  table.insert(found.notes, 1, "each arrow is a link in both directions")
-  return found
 end
 
 return arrows

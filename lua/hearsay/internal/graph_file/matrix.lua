@@ -1,238 +1,175 @@
---- Reads a graph from a square matrix, with or without the names of its nodes. A matrix of zeros
---- and ones only says which nodes are linked. In any other matrix, the cells are latencies.
+--- Reads a matrix, with or without the names of its nodes. A matrix of zeros and ones only says
+--- which nodes are linked. In any other matrix, the cells are latencies. The diagonal is ignored.
 ---
----     0 1 1          ,a,b,c
+---     0 1 1          rtt,a,b,c
 ---     1 0 0          a,0,5,9
 ---     1 0 0          b,5,0,
----                    c,9,,0
 
-local failure = require "hearsay.internal.failure"
 local latencies = require "hearsay.internal.graph_file.latencies"
 local lists = require "hearsay.internal.lists"
+local refuse = require "hearsay.internal.graph_file.refuse"
 
-local TITLES = 5 -- a matrix must begin within this many rows, since a title may precede it
-local NO_LINK = { [""] = true, ["-"] = true, inf = true, infinity = true, nan = true, na = true,
-  ["n/a"] = true, none = true, null = true, ["false"] = true }
-
----@class sim.graph.Matrix
----@field names string[] the node of each column
----@field rows { name: string, line: integer, cells: string[] }[] in the order of the file
----@field corner string the top left cell, above the row names; it may give a unit, such as "ms"
+local WORDS = { [""] = 0, ["-"] = 0, ["–"] = 0, ["—"] = 0, inf = 0, infinity = 0, nan = 0,
+  na = 0, ["n/a"] = 0, none = 0, null = 0, ["false"] = 0, ["true"] = 1 }
+local SUMS = { "total", "sum", "average", "mean", "median" }
 
 local matrix = {}
 
--- Returns the number in a cell, 0 if the cell means "no link", or nil if it is not a number.
 ---@param cell string?
----@return number?
+---@return number? # 0 if the cell means "no link", and nil if it is not a number
 local function entry(cell)
-  cell = (cell or ""):lower()
-  if NO_LINK[cell] then
-    return 0
-  elseif cell == "true" then
-    return 1
-  end
-  return (latencies.number(cell))
+  return not cell and 0 or tonumber(cell) or WORDS[cell:lower()] or latencies.number(cell)
 end
 
----@param cells string[]
+-- Whether a test holds for the entries of all rows, from a column on.
+---@param rows hearsay.graph_file.Row[]
+---@param left integer
+---@param test fun(value: number?): any
 ---@return boolean
-local function is_numeric(cells)
-  return #lists.filter(cells, entry) == #cells
-end
-
--- Reads a matrix in which each row begins with a node's name, below a header with the same names.
----@param rows sim.graph.Row[]
----@param top integer the index of the header row
----@return sim.graph.Matrix?
-local function with_names(rows, top)
-  local count, heading = #rows - top, rows[top].cells
-  if count < 2 or #heading ~= count and #heading ~= count + 1 then
-    return nil
-  end
-  local found = { names = table.move(heading, #heading - count + 1, #heading, 1, {}), rows = {},
-    corner = #heading > count and heading[1] or "" }
-  -- `open` maps a node's name to its column; `is_taken` marks the columns whose row was found.
-  local open, is_taken = {}, {}
-  for place, name in ipairs(found.names) do
-    open[tonumber(name) or name:lower()] = place
-  end
-  for place, name in ipairs(found.names) do
-    open[name] = place
-  end
-  for i = 1, count do
-    local cells = rows[top + i].cells
-    local place = open[cells[1]] or open[cells[1]:lower()] or open[tonumber(cells[1])]
-    if not place or is_taken[place] or #cells > count + 1 then
-      return nil
-    end
-    is_taken[place], found.names[place] = true, cells[1]
-    found.rows[i] = { name = cells[1], line = rows[top + i].number,
-      cells = table.move(cells, 2, #cells, 1, {}) }
-  end
-  -- An edge list with numbered nodes can pass the checks above by accident: in the rows "0 1 5", "1
-  -- 2 3" and "5 2 4", the first row looks like a header for the other two. So we also require that
-  -- the top left cell is not a number, and that the header or the first row has a matrix's full
-  -- width.
-  local is_marked = not tonumber(found.corner)
-    and (#heading > count or #found.rows[1].cells == count)
-  local numeric = lists.filter(found.rows, function(row)
-    return row.cells[1] and is_numeric(row.cells)
-  end)
-  return is_marked and numeric[1] and found or nil
-end
-
--- Whether a square block of numbers looks like a matrix. The block could also be an edge list,
--- especially if it is 3 by 3, since an edge list with latencies has three columns.
----@param found sim.graph.Matrix
----@return boolean
-local function looks_like_one(found)
-  local count, corner = #found.rows, entry(found.rows[1].cells[1])
-  local is_binary, is_even, is_mirrored, is_triangle, is_whole = true, true, true, true, true
-  for a, row in ipairs(found.rows) do
-    is_even = is_even and entry(row.cells[a]) == corner
-    is_whole = is_whole and row.cells[1]:find("^%d+$") ~= nil
-    for b = 1, count do
-      local here, there = entry(row.cells[b]), entry(found.rows[b].cells[a])
-      is_binary = is_binary and (here == 0 or here == 1)
-      is_mirrored = is_mirrored and (here == 0) == (there == 0)
-      is_triangle = is_triangle and (here == 0 or there == 0)
-    end
-  end
-  if count == 2 then
-    return not is_whole and corner == 0 and is_even
-  elseif count == 3 then
-    return is_binary or is_even and (is_mirrored or is_triangle)
-  end
-  return is_binary or is_even or is_mirrored
-end
-
--- Reads a matrix whose rows contain only numbers, starting at the row `first`. The row before that
--- may name the nodes.
----@param rows sim.graph.Row[]
----@param first integer
----@return sim.graph.Matrix?
-local function without_names(rows, first)
-  local count, found = #rows - first + 1, { names = {}, rows = {}, corner = "" }
-  local above = rows[first - 1] and rows[first - 1].cells or {}
-  for i = 1, count do
-    local row = rows[first + i - 1]
-    if #row.cells > count or row.width < count or row.attributes or not is_numeric(row.cells) then
-      return nil
-    end
-    found.names[i] = #above == count and above[i] or tostring(i - 1)
-    found.rows[i] = { name = found.names[i], line = row.number, cells = row.cells }
-  end
-  -- Detect a first row such as ",0,1,2". It looks numeric, but is the header of a matrix with
-  -- numbered rows and columns.
-  local has_corner = count > 2 and rows[first].cells[1] == ""
-    and rows[first].cells[3] == "1" and rows[first + 2].cells[1] == "1"
-  if count > 1 and not has_corner and looks_like_one(found) then
-    return found
-  end
-  return nil
-end
-
--- Whether a row is 0, 1, 2, .., which pandas writes above columns without names.
----@param cells string[]
----@return boolean
-local function counts_up(cells)
-  for i, cell in ipairs(cells) do
-    if cell ~= tostring(i - 1) then
-      return false
-    end
-  end
-  return #cells > 2
-end
-
---- Finds a matrix whose rows and columns have names.
----@param rows sim.graph.Row[]
----@return sim.graph.Matrix?
-function matrix.find_named(rows)
-  for top = 1, math.min(#rows, TITLES) do
-    local found = with_names(rows, top)
-    if found or is_numeric(rows[top].cells) then
-      return found
-    end
-  end
-  return nil
-end
-
---- Finds a matrix whose rows have only numbers.
----@param rows sim.graph.Row[]
----@return sim.graph.Matrix?
-function matrix.find_bare(rows)
-  for first = 1, math.min(#rows, TITLES) do
-    if is_numeric(rows[first].cells) then
-      return without_names(rows, first)
-        or counts_up(rows[first].cells) and without_names(rows, first + 1) or nil
-    end
-  end
-  return nil
-end
-
--- Detects a matrix whose row names are in some column other than the first, and returns that
--- column. In every row, that column must hold one of the headings, and all other cells must be
--- numbers.
----@param rows sim.graph.Row[]
----@return integer?
-local function later_column_of_names(rows)
-  local heading = rows[1].cells
-  for column = 2, #heading == #rows and #rows > 2 and #heading or 0 do
-    local matching = lists.filter({ table.unpack(rows, 2) }, function(row)
-      local name = row.cells[column]
-      return lists.contains(heading, name) and not entry(name)
-        and #lists.filter(row.cells, entry) == #row.cells - 1
-    end)
-    if #matching == #rows - 1 then
-      return column
-    end
-  end
-  return nil
-end
-
---- Raises a failure if the rows look like a malformed matrix: several rows begin with a name from
---- the first row, followed by numbers. Call it only if no valid matrix was found.
----@param rows sim.graph.Row[]
-function matrix.refuse_near_miss(rows)
-  local column = later_column_of_names(rows)
-  failure.need(not column, ("it seems to be a matrix with the names of its rows in column %s; "
-    .. "make that the first column"):format(column))
-  local heading, is_heading, matches, odd = rows[1].cells, {}, 0, nil
-  for _, name in ipairs(heading) do
-    is_heading[name] = not entry(name) or heading[1] == ""
-  end
-  for i = 2, #rows do
-    local cells = rows[i].cells
-    if is_heading[cells[1]] and #cells > 2 and entry(cells[2]) and entry(cells[3]) then
-      matches = matches + 1
-    else
-      odd = odd or rows[i]
-    end
-  end
-  failure.need(matches < 2, "it seems to be a matrix, but " .. (odd
-    and ("no column is named as line %d begins"):format(odd.number)
-    or ("it has %d rows, and other columns than theirs"):format(#rows - 1)))
-end
-
---- Converts a matrix to links. Raises a failure that names the line of an invalid latency.
----@param found sim.graph.Matrix
----@return sim.graph.File
-function matrix.read(found)
-  local nodes, edges, texts, is_binary = {}, {}, {}, true
-  for i, row in ipairs(found.rows) do
-    nodes[i] = { name = row.name, line = row.line }
-    for column, cell in ipairs(row.cells) do
-      if entry(cell) ~= 0 and found.names[column] ~= row.name then
-        edges[#edges + 1] = { from = row.name, to = found.names[column], line = row.line }
-        texts[#edges], is_binary = cell, is_binary and entry(cell) == 1
+local function all_entries(rows, left, test)
+  for _, row in ipairs(rows) do
+    for column = left, #row do
+      if not test(entry(row[column])) then
+        return false
       end
     end
   end
-  local meaning = latencies.meaning(found.corner)
-  local note = is_binary and not meaning and "no latencies: it has only zeros and ones"
-    or latencies.take(edges, texts, "its cells", meaning)
-  return { nodes = nodes, edges = edges,
-    notes = { ("read as a matrix of %d nodes"):format(#nodes), note } }
+  return true
+end
+
+---@param value number?
+---@return boolean
+local function is_number(value)
+  return value ~= nil
+end
+
+---@param value number?
+---@return boolean
+local function is_bit(value)
+  return value == 0 or value == 1
+end
+
+---@param cell string?
+---@return boolean
+local function is_whole(cell)
+  return math.tointeger(tonumber(cell or "")) ~= nil
+end
+
+-- Whether rows without names are a square of numbers. Up to three rows could also be links between
+-- numbered nodes, so they need a diagonal of zeros, only zeros and ones, or a fraction as a "node".
+---@param rows hearsay.graph_file.Row[]
+---@return boolean
+local function is_square(rows)
+  local width, has_zeros, has_only_nodes = 0, true, true
+  for i, row in ipairs(rows) do
+    width, has_zeros = math.max(width, #row), has_zeros and entry(row[i]) == 0
+    has_only_nodes = has_only_nodes and is_whole(row[1]) and is_whole(row[2])
+  end
+  if width ~= #rows or width < 2 or rows[1].attributes
+    or not all_entries({ rows[1] }, 1, is_number) then
+    return false
+  end
+  return width > 3 or not has_only_nodes and all_entries(rows, 1, is_number)
+    or width == 3 and (has_zeros or all_entries(rows, 1, is_bit))
+end
+
+-- Whether the first row names the columns, and each later row begins with a name. If the names are
+-- numbers, the corner must show that the first row is not a row of a matrix without names.
+---@param head hearsay.graph_file.Row
+---@param body hearsay.graph_file.Row[]
+---@return boolean
+local function has_names(head, body)
+  local row = body[1]
+  if not (body[2] and row[1] and head[2] and (entry(row[2]) or entry(body[2][2]))) then
+    return false
+  elseif head[1] == row[1] and #row == #head + 1 then -- there is no corner
+    return body[2][1] == head[2] and #body == #head
+  elseif not entry(head[2]) then
+    return head[3] ~= nil and (not entry(row[1]) or lists.contains(head, row[1]))
+  end
+  local has_corner = not entry(head[1])
+    or head[1] == "" and ((row[2] or "") ~= "" or is_bit(entry(head[2])))
+  return has_corner and head[3] ~= nil and entry(row[1]) == entry(head[2])
+end
+
+-- Returns the node of each column, spelled as its row spells it.
+---@param head hearsay.graph_file.Row
+---@param body hearsay.graph_file.Row[]
+---@return string[] names the first is that of the column with the rows' names
+local function named_columns(head, body)
+  local rows = {}
+  for _, row in ipairs(body) do
+    if rows[row[1]:lower()] then
+      refuse(row.line, 'the matrix has a second row for "%s"; delete or rename one', row[1])
+    end
+    rows[row[1]:lower()] = row[1]
+  end
+  if not lists.find(head, function(name) return rows[name:lower()] end) then
+    refuse(head.line, "no column has the name of a row. Name the rows and columns of a matrix "
+      .. 'alike, or name the columns of a list of links "source" and "target"')
+  end
+  local names = lists.map(head, function(name) return rows[name:lower()] or name end)
+  return rows[head[1]:lower()] and lists.append({ "" }, names) or names
+end
+
+-- A row may have no column, and a column no row. But a row of sums is no node, and a row's smallest
+-- cell on the diagonal shows that its column is the same node under another name.
+---@param names string[]
+---@param body hearsay.graph_file.Row[]
+local function check_lone_rows(names, body)
+  for i, row in ipairs(body) do
+    local column = names[i + 1]
+    if lists.contains(SUMS, row[1]:lower()) or lists.contains(SUMS, names[#names]:lower()) then
+      refuse(row.line, "a row or a column of sums is not a node; delete it")
+    elseif column and not lists.contains(names, row[1])
+      and not lists.find(body, function(other) return other[1] == column end)
+      and all_entries({ row }, 2, function(value)
+        return not value or value == 0 or value >= (entry(row[i + 1]) or 0)
+      end) then
+      refuse(row.line, 'are "%s" and "%s" one node? Spell them alike, or move one', row[1], column)
+    end
+  end
+end
+
+--- Reads the rows, and returns whether they are a matrix.
+---@param rows hearsay.graph_file.Row[]
+---@param graph hearsay.graph_file.Links
+---@return boolean
+function matrix.read(rows, graph)
+  local head, body, left, names = rows[1], table.move(rows, 2, #rows, 1, {}), 1, {}
+  if has_names(head, body) then
+    left, names = 2, named_columns(head, body)
+    check_lone_rows(names, body)
+  elseif is_square(rows) then
+    body = rows
+    for i = 1, #rows do
+      names[i] = tostring(i - 1)
+    end
+  elseif #head == #body and is_square(body)
+    and (not entry(head[1]) or head[#head] == tostring(#head - 1)) then
+    names = head
+  else
+    return false
+  end
+  local field = left == 2 and latencies.field_of(names[1], "its cells")
+    or not all_entries(body, left, is_bit) and { title = "its cells" } or nil
+  for column = left, #names do
+    graph:node(names[column], head.line).is_listed = true
+  end
+  for i, row in ipairs(body) do
+    local name = left == 2 and row[1] or names[i]
+    graph:node(name, row.line).is_listed = true
+    if #row > #names then
+      refuse(row.line, "the row is longer than the header; name each column of the matrix")
+    end
+    for column = left, #row do
+      if entry(row[column]) ~= 0 then
+        graph:link(name, names[column], row.line, row[column], field)
+      end
+    end
+  end
+  graph.form = ("read as a matrix of %d rows and %d columns"):format(#body, #names - left + 1)
+  return true
 end
 
 return matrix

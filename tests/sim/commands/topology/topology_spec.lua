@@ -3,6 +3,7 @@
 
 local json = require "hearsay.json"
 local shell = dofile("tests/helpers/shell.lua")
+local store = require "sim.store"
 
 local quote = shell.quote
 
@@ -50,7 +51,8 @@ end]])
 
   it("names a line without a latency, and the latency that it takes", function()
     local ran = sh:run("./sim topology " .. file("gap.csv", "source,target,latency\na,b,\nb,c,100"))
-    assert.matches("line 2 has none, so --latency applies there (default: 0 ms)", ran.out, 1, true)
+    assert.matches("line 2 has none, so --latency applies there (default: 0 ms)",
+      ran.out:gsub("%s+", " "), 1, true)
   end)
 
   it("is shown as a script gets it, with the reverse of each one-way link", function()
@@ -70,14 +72,40 @@ end]])
     assert.equal("Rome", json.decode(ran.out).spread["node-messages"].node)
   end)
 
+  for text, nodes in pairs({
+    ["1 2\n2 3\n3 4\n"] = { "n1", "n2", "n3", "n4" }, ["n1 n2\nn2 n9\n"] = { "n1", "n2", "n9" },
+    ['7,"Dallas/Fort Worth, TX"\n7,New York\n'] = { "Dallas-Fort Worth TX", "New York", "n7" },
+  }) do
+    it("gives a run exactly its nodes: " .. table.concat(nodes, ", "), function()
+      local path = file("nodes.txt", text)
+      for _, words in ipairs({ "--topology " .. path, "topology=" .. path }) do
+        assert.equal(0, test(words).status)
+        assert.same(nodes, assert(store.meta(sh:read("store/latest/run.json"),
+          sh:path("store/latest"))).opts.nodes)
+      end
+      assert.equal(#nodes, json.decode(sh:run("./sim topology --json " .. path).out).nodes)
+    end)
+  end
+
+  it("leaves --latency in force if it has weights", function()
+    local path = file("strength.csv", "Source,Target,Weight\na,b,1\nb,c,2\n")
+    local results = json.decode(test("--latency 100 --topology " .. path).out)
+    assert.equal(200, results.spread["all-ms"]["1"])
+  end)
+
+  it("names a line with a node that the cluster lacks", function()
+    local ran = test("--node-count 3 --topology " .. file("unknown.txt", "n1 n2\nn2 n9\n"))
+    assert.matches("line 2: there is no node n9; the nodes are n0, n1, n2", ran.err, 1, true)
+  end)
+
   for name, case in pairs({
-    ["unknown.txt"] = { "n1 n2\nn2 n9\n", "line 2: there is no node n9; the nodes are n1, n2" },
     ["apart.txt"] = { "n1 n2\nn2 n3\nn4 n5\n", "not connected: it has 2 parts, and no path leads "
       .. "from n1 to n4, n5" },
-    ["titled.txt"] = { "Table 1\nfrom to\na b\n", 'line 1: "Table 1" seems to be a title' },
-    ["none.txt"] = { "n0 n1\nn1 none\n", 'line 2: "none" is read as a node' },
+    ["titled.txt"] = { "Table 1\nfrom to\na b\n", 'line 1: is "Table 1" a link' },
+    ["none.txt"] = { "n0 n1\nn1 none\n", 'line 2: is "none" one node?' },
     ["client.txt"] = { "a c1\n", "client.txt: expected node ids other than c1" },
     ["bad.txt"] = { "n1 n2\nn3\n", "line 2: expected two nodes" },
+    ["windows.csv"] = { "source,target\nZ\xfcrich,Bern\n", "windows.csv: line 2: it is not UTF-8" },
     ["table.lua"] = { "return {}", "expected a file that returns function(ids, random)" },
     ["syntax.lua"] = { "return function(", "syntax.lua:1:" },
     ["raises.lua"] = { "return function()\nerror('mine') end", "raises.lua:2: mine" },
@@ -93,6 +121,9 @@ end]])
       local ran = test("--topology " .. file(name, case[1]))
       assert.equal(254, ran.status)
       assert.matches(case[2], ran.err, 1, true)
+      if not name:find("%.lua$") then
+        assert.matches(case[2], sh:run("./sim topology " .. file(name, case[1])).err, 1, true)
+      end
     end)
   end
 
@@ -101,7 +132,7 @@ end]])
     assert.matches("did you mean grid?", test("--topology gird").err, 1, true)
   end)
 
-  it("is named if it has more nodes than the simulator's limit", function()
+  it("is refused if it has more nodes than the simulator's limit", function()
     local lines = {}
     for i = 0, 100000, 2 do
       lines[#lines + 1] = ("n%d n%d\n"):format(i, i + 1)
@@ -110,12 +141,8 @@ end]])
     for _, words in ipairs({ "topology " .. path, ("test %s --topology %s"):format(script, path),
       ("test %s topology=%s"):format(script, path) }) do
       local ran = sh:run("./sim " .. words)
-      if words:find("^test") then
-        assert.equal(254, ran.status)
-      else
-        assert.matches("100,002 nodes, 50,001 links", ran.out)
-      end
-      assert.matches("big.txt: it has 100,002 nodes, and the simulator's limit is 100,000",
+      assert.equal(254, ran.status)
+      assert.matches("big.txt: it has more than 100,000 nodes, which is the simulator's limit",
         ran.err:gsub("%s+", " "), 1, true)
     end
   end)
@@ -138,6 +165,8 @@ Single points of failure  n0
     it("is written as DOT, with its names as text", function()
       local text = sh:run("./sim topology --dot " .. file("odd.csv", 'a"x,b\\,7\n')).out
       assert.matches('  "a\\"x" -- "b\\\\" [label="7 ms"];\n', text, 1, true)
+      local again = sh:run("./sim topology --dot " .. file("odd.dot", text)).out
+      assert.equal(text:match("\n.*"), again:match("\n.*"))
     end)
 
     it("ends at the first ^C, while it builds and while it measures", function()
@@ -158,7 +187,7 @@ Single points of failure  n0
     end)
 
     it("has status 1 if it is not connected", function()
-      local ran = sh:run("./sim topology " .. file("two.txt", "a b\nc d\n"))
+      local ran = sh:run("./sim topology " .. file("two.txt", "from to\na b\nc d\n"))
       assert.equal(1, ran.status)
       assert.matches("no path leads from a to c, d", ran.err)
     end)

@@ -124,7 +124,7 @@ describe("./sim watch", function()
       await 5
     ]], "ours.lua -w load.lua --topology links.txt --time-limit 1")
     assert.matches("load.lua:1: module 'sim.workloads.ecko' not found\n +> load.lua:1 | ", runs[1])
-    assert.matches("links.txt: line 1: the latency fast", runs[2])
+    assert.matches("links.txt: line 1: expected a latency", runs[2])
     assert.matches("load.lua:2: attempt to index", runs[3])
     assert.matches("load.lua:2: mine", runs[4])
     assert.matches("VALID +fine", runs[5])
@@ -179,7 +179,7 @@ describe("./sim watch", function()
       echo "n1 n2 5" >edges.txt
       await 3
     ]], "ours.lua --time-limit 2 --nodes n1,n2 --topology edges.txt")
-    assert.matches("edges.txt saved.*line 1: the latency fast", runs[2])
+    assert.matches("edges.txt saved.*line 1: expected a latency", runs[2])
     assert.matches("edges.txt saved.* VALID", runs[3])
   end)
 
