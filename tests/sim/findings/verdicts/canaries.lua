@@ -160,7 +160,8 @@ function commands.compare(at, c)
   for _, shown in ipairs({ ran, part, merged }) do
     expect((shown.status == 0) == (mark == "VALID"), shown, "the status does not fit " .. mark)
   end
-  expect(ran.out:match("^.-\n\n") == merged.out:match("^.-\n\n"), merged,
+  local table_on = "\n limit .*" -- the header names the seeds in other words after a merge
+  expect(assert(ran.out:match(table_on)) == merged.out:match(table_on), merged,
     "the merge differs from\n" .. ran.out)
   if mark ~= "VALID" then
     return true
