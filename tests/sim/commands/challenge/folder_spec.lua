@@ -176,7 +176,7 @@ describe("./sim challenge in a folder", function()
         return { type = "generate_ok", id = node.id .. " " .. count % 5000 }
       end)]])
     local ran = sim("late", "challenge . --seeds 1")
-    assert.matches("2  Unique ids in ./unique_ids.lua: passes at a tenth of the challenge's rate "
+    assert.matches("2 Unique ids in ./unique_ids.lua: passes at a tenth of the challenge's rate "
       .. "(provisional)", shell.flat(ran.err), 1, true)
     assert.equal(1, ran.status)
     assert.matches("0 of 1 seed passed.*%-%-challenge 2 %-%-seed 1\n", ran.out)

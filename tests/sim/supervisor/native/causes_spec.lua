@@ -27,7 +27,7 @@ for line in sys.stdin:
       return (sh.sim(("test -w echo --node-count 4 --rate 5 --time-limit 1 --virtual-time "
         .. "--bin '%s hasty.py %s'"):format(lab.python, when)).out:gsub("%s+", " "))
     end
-    assert.matches("Before init .* before that node got its init", screen("init"))
+    assert.matches("Before init: .* before that node got its init", screen("init"))
     assert.not_matches("had its init", screen("echo"))
   end)
 

@@ -29,7 +29,7 @@ describe("a server", function()
   end
 
   local function screen(options)
-    return sh.sim("test mine.lua --rate 2 " .. options).out
+    return (sh.sim("test mine.lua --rate 2 " .. options).out:gsub("%s+", " "))
   end
 
   describe("under term", function()
@@ -50,7 +50,7 @@ describe("a server", function()
     it("is killed when the grace period is over", function()
       write_script("trap '' TERM; while sleep 1; do echo alive; done")
       assert.matches("got SIGTERM, and had to be killed",
-        screen("--time-limit 30 --faults term@0-30"))
+        screen("--time-limit 30 --faults term@0-30 --verbose"))
       local seconds = select(2, sh:read("store/latest/node-logs/n0.log"):gsub("alive", ""))
       assert.is_true(seconds >= 10 and seconds <= 14, seconds)
     end)

@@ -274,7 +274,8 @@ describe("a service", function()
       sh:write("nap.lua", [[require "sim.server"
         return { workload = "echo", programs = { "sleep 300" },
           operations = { echo = function(_, r) return { echo = r.echo } end } }]])
-      assert.matches("timer of 300 s %(a program exits", sh.sim("explore nap.lua --seeds 1").out)
+      assert.matches("timer of 300 s %(a program exits",
+        (sh.sim("explore nap.lua --seeds 1").out:gsub("%s+", " ")))
     end)
 
     it("passes once every cell has, if it is right", function()
