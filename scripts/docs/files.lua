@@ -64,7 +64,7 @@ files.internal = {
   "crdt.changes", "crdt.delta", "crdt.elements", "crdt.names", "crdt.replica", "crdt.states",
   "crdt.write_time",
   "gossip.graph", "gossip.mismatch", "gossip.policies", "gossip.reconcile",
-  "gossip.own_graph", "gossip.start", "gossip.storage",
+  "gossip.live_graph", "gossip.own_graph", "gossip.start", "gossip.storage",
 }
 
 local function exists(path)

@@ -107,6 +107,35 @@ describe("the regions of ./live", function()
     await_status(cluster, "\nhealthy")
   end)
 
+  it("run the example of graphs.md", function()
+    local folder, commands = sh:path("page"), {}
+    local page = dofile("tests/project/docs/page.lua")
+    sh:run(("mkdir page && cd page && %s/sim new 3e --solution"):format(sh.root),
+      { cwd = sh.folder })
+    for _, block in ipairs(page.blocks(shell.read("lua/docs/graphs.md"))) do
+      if block.name then
+        sh:write("page/" .. block.name, block.text)
+      end
+      for options, words in block.text:gmatch("hearsay live node (.-) %-%- hearsay node ([^#]*)") do
+        table.insert(commands, { options = options, words = words })
+      end
+    end
+    local cluster = machines.cluster("example", {})
+    for i, command in ipairs(commands) do
+      cluster.program = ("%s %s/%s"):format(machines.NODE, folder, command.words)
+      cluster:boot("machine" .. i, command.options)
+    end
+    local status = await_status(cluster, "\nhealthy").out
+    local far = status:match("\nregion america: (n%d)\nregion europe: n%d n%d\n")
+    cluster:insist(assert(far, status), { type = "broadcast", message = 7 })
+    for id in pairs(REGIONS) do
+      assert.same({ 7 }, lab.await("the value", function()
+        local values = cluster:insist(id, { type = "read" }).messages
+        return values[1] and values
+      end))
+    end
+  end)
+
   it("need not be given to see that a node has another topology", function()
     local cluster = machines.cluster("named", { nodes = 2, program = program .. " ring" })
     boot(cluster, "n0")
