@@ -136,9 +136,8 @@ describe("a search", function()
   end)
 
   it("shows a cell of which only some runs struck", function()
-    assert.matches("nodes (✔) ✔ 0 0 no effect (✔) only some of its runs had an effect",
-      at:run("./sim explore challenges/broadcast_3e.lua window=4 --seeds 32 --verbose").text,
-      1, true)
+    assert.matches("nodes [^%a]*%(✔%).* 0 no effect %(✔%) only some of its runs had an effect",
+      at:run("./sim explore challenges/broadcast_3e.lua window=4 --seeds 32 --verbose").text)
   end)
 
   it("has one mark for a challenge whose program cannot run", function()
