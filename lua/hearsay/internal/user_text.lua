@@ -4,9 +4,10 @@ local user_text = {}
 
 local BYTE_ORDER_MARK = "\xEF\xBB\xBF"
 
+--- Removes the byte order mark with which some editors begin a file.
 ---@param bytes string
 ---@return string
-local function without_mark(bytes)
+function user_text.without_mark(bytes)
   return bytes:sub(1, 3) == BYTE_ORDER_MARK and bytes:sub(4) or bytes
 end
 
@@ -30,7 +31,7 @@ end
 ---@return string? text
 ---@return string? why names the first line that is not UTF-8
 function user_text.decode(bytes)
-  local text = without_mark(bytes)
+  local text = user_text.without_mark(bytes)
   if text:find("\r", 1, true) then
     text = text:gsub("\r\n?", "\n")
   end
@@ -48,7 +49,7 @@ end
 ---@param bytes string
 ---@return string
 function user_text.lua_code(bytes)
-  return (without_mark(bytes):gsub("^#[^\n]*", ""))
+  return (user_text.without_mark(bytes):gsub("^#[^\n]*", ""))
 end
 
 return user_text

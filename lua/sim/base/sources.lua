@@ -9,6 +9,7 @@ local assets = require "sim.base.assets"
 local inputs = require "hearsay.inputs"
 local system = require "sim.base.system"
 local user_code = require "sim.base.user_code"
+local user_text = require "hearsay.internal.user_text"
 
 local OURS = { hearsay = true, sim = true, cli = true } -- the first part of a module's name
 
@@ -53,9 +54,8 @@ local function compile(name, path, env)
   if not text then
     return nil, "cannot open " .. why
   end
-  local code = text:gsub("^\xEF\xBB\xBF", ""):gsub("^#[^\n]*", "") -- as loadfile does
   user_code.add(path)
-  return load(code, "@" .. path, "bt", env)
+  return load(user_text.lua_code(text), "@" .. path, "bt", env)
 end
 
 -- Like package.searchpath, but records each path that it tries, so that `watch` notices a new file.

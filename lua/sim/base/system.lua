@@ -2,6 +2,7 @@
 -- @module sim.base.system
 
 local bundle = require "hearsay.bundle"
+local user_text = require "hearsay.internal.user_text"
 
 local NO_SUCH_FILE, NOT_A_FOLDER = 2, 20 -- errno
 
@@ -47,6 +48,18 @@ function system.read(path)
     return nil, why
   end
   return file:read("a") -- fails for a folder
+end
+
+--- Returns the text of a file that the user has named (see hearsay.internal.user_text), or nil and
+-- an error that begins with the path.
+function system.read_text(path)
+  local text, why = system.read(path)
+  if text then
+    text, why = user_text.decode(text)
+  else
+    why = why:match("[^: ][^:]*$")
+  end
+  return text, why and ("%s: %s"):format(path, why)
 end
 
 --- Writes a file. The text may be a function that returns its pieces, and then nil.

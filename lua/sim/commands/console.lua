@@ -6,6 +6,7 @@ local graph = require "sim.graph"
 local interrupts = require "sim.base.interrupts"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
+local node_ids = require "sim.options.node_ids"
 local option_table = require "sim.options.table"
 local program = require "cli.program"
 local prompts = require "sim.console.prompt"
@@ -83,7 +84,7 @@ local function start_options(opts, types)
   local options = {
     args = opts.args[1] and opts.args,
     nodes = opts.nodes or opts.node_count
-      or opts.topology and graph.is_edge_list(opts.topology) and graph.cluster_nodes(opts.topology)
+      or opts.topology and graph.is_edge_list(opts.topology) and node_ids.of_file(opts.topology)
       or DEFAULT_NODES,
     topology = opts.topology or lists.contains(types, "topology") and "grid" or nil,
   }

@@ -136,7 +136,7 @@ local function ids_of(opts)
   if opts.node_count then
     return node_ids.numbered(opts.node_count)
   end
-  return opts.nodes or graph.is_edge_list(opts.operand) and graph.cluster_nodes(opts.operand)
+  return opts.nodes or graph.is_edge_list(opts.operand) and node_ids.of_file(opts.operand)
     or node_ids.numbered(DEFAULT_NODES)
 end
 
@@ -196,7 +196,7 @@ end
 ---@param folder string
 ---@return sim.graph.Drawing
 local function of_run(folder)
-  local text = failure.need(system.read(folder .. "/run.json"))
+  local text = failure.need(system.read_text(folder .. "/run.json"))
   local found, why = require("sim.store").meta(text, folder)
   local run = failure.need(found, ("%s: %s"):format(folder, why))
   local picture, ids, links, region_of = run.picture or {}, run.opts.nodes, {}, {}

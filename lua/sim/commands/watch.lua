@@ -12,13 +12,13 @@ local description = require "sim.options.description"
 local failure = require "sim.base.failure"
 local follow_up = require "sim.run.follow_up"
 local format = require "sim.base.format"
-local graphs = require "sim.graph"
 local header = require "sim.show.header"
 local inputs = require "hearsay.inputs"
 local last_run = require "sim.store.last_run"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local next_step = require "sim.show.next_step"
+local node_ids = require "sim.options.node_ids"
 local option_table = require "sim.options.table"
 local options = require "sim.options"
 local pages = require "sim.show.page"
@@ -75,7 +75,7 @@ local function as_asked(opts)
   local asked, unnamed = opts.asked, { nodes = false, ["node-count"] = false }
   if opts.has_nodes_of_file then
     return options.with_nodes(description.vary(opts.run, unnamed),
-      graphs.cluster_nodes(opts.run.topology))
+      node_ids.of_file(opts.run.topology))
   elseif not asked or asked.nodes or asked["node-count"] or not opts.run.engine.is_script then
     return opts.run
   end

@@ -5,11 +5,11 @@ local interrupts = require "sim.base.interrupts"
 local machine = require "hearsay.machine"
 local steps = require "sim.console.step"
 local terminal = require "cli.terminal"
+local user_text = require "hearsay.internal.user_text"
 
 local LIBRARIES = { "libreadline.so.8", "libreadline.so.7", "libedit.so.2", "libedit.so.0",
   "libedit.3.dylib" }
 local FIRST, MORE = "> ", ">> "
-local BYTE_ORDER_MARK = "\xEF\xBB\xBF"
 
 ---@class sim.console.Prompt
 ---@field is_terminal boolean whether standard input is a terminal
@@ -64,7 +64,7 @@ function Prompt:line(sign)
       text = self:read_line()
     end
     for line in (text and text .. "\n" or ""):gsub("\r\n?", "\n"):gmatch("(.-)\n") do
-      table.insert(self.pasted, (line:gsub("^" .. BYTE_ORDER_MARK, "")))
+      table.insert(self.pasted, user_text.without_mark(line))
     end
   end
   local line = table.remove(self.pasted, 1)

@@ -109,14 +109,12 @@ function declared.graph_count(world)
   return count
 end
 
---- Returns the node ids in a script's graph table or graph file; nil if neither can be read.
---- Raises a failure if the file has too many nodes.
+--- Returns the path of a script's first graph file; nil if it has none that can be read.
 ---@param found sim.graph.Declared
----@return string[]?
-function declared.nodes(found)
+---@return string?
+function declared.path(found)
   local file = found.files[1]
-  local path = file and failure.catch(script_files.find, file.name, file.script, sources.read)
-  return found.nodes or path and graph.cluster_nodes(path)
+  return file and (failure.catch(script_files.find, file.name, file.script, sources.read))
 end
 
 ---@param builds {neighbours: sim.graph.Neighbours, warning: string?}[] one build for each node; if

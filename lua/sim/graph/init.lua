@@ -9,7 +9,6 @@ local graphs = require "hearsay.internal.graph"
 local interrupts = require "sim.base.interrupts"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
-local node_ids = require "sim.options.node_ids"
 local sources = require "sim.base.sources"
 local topology = require "hearsay.topology"
 local topology_names = require "hearsay.topology.names"
@@ -182,17 +181,13 @@ end
 
 graph.why_apart = checks.why_apart
 
---- Returns the nodes of a graph file, in natural order. Raises a failure that names the file if a
---- cluster cannot have these nodes.
+--- Returns the nodes of a graph file, in natural order. Raises a failure that names the file if
+--- there are too many.
 ---@param path string
 ---@return string[]? # nil if the file is invalid, which is reported when the graph is built
-function graph.cluster_nodes(path)
+function graph.nodes_in(path)
   local ids, why, status = failure.catch(graphs.nodes_in, path, graph.host())
-  why = ids and ids[1] and select(2, node_ids.kind(table.concat(ids, ","))) or status and why
-  if why then
-    sources.reject(path)
-    failure.raise(("%s: %s"):format(path, why), failure.BAD_OPTIONS)
-  end
+  failure.need(not status, ("%s: %s"):format(path, why), status)
   return ids
 end
 

@@ -10,6 +10,7 @@ local lists = require "sim.base.lists"
 local sorted = require "hearsay.sorted"
 local sources = require "sim.base.sources"
 local user_code = require "sim.base.user_code"
+local user_text = require "hearsay.internal.user_text"
 
 local network = { names = { "world", "datacenter" } }
 
@@ -75,7 +76,7 @@ local function load(name)
   failure.need(text, "cannot read it: " .. tostring(why):match("[^: ][^:]*$"))
   local found
   if name:lower():find("%.json$") then
-    found, why = json.decode((assert(text):gsub("^\xef\xbb\xbf", "")), true)
+    found, why = json.decode(failure.need(user_text.decode(assert(text))), true)
     failure.need(found ~= nil, "not JSON: " .. tostring(why))
   else
     local ok

@@ -91,7 +91,8 @@ end
 ---@return sim.Description
 local function with_nodes_of_script(opts)
   local found = probe(description.command(opts), opts.program.limits)
-  return options.with_nodes(opts, found and declared.nodes(found.graphs))
+  local path = found and declared.path(found.graphs)
+  return options.with_nodes(opts, found and found.graphs.nodes or path and node_ids.of_file(path))
 end
 
 --- Returns a warning if a script gets arguments that it never reads.

@@ -6,6 +6,7 @@ local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local node_ids = require "sim.options.node_ids"
 local system = require "sim.base.system"
+local user_text = require "hearsay.internal.user_text"
 
 local NO_LOGIN = "the simulator logs in to no machine"
 
@@ -32,10 +33,12 @@ function maelstrom.nodes_file(path)
   if not text then
     return nil, "expected a file with a node id on each line: "
       .. tostring(why):match("[^:%s][^:]*$")
-  elseif text:find("\0") then
-    return nil, "expected a text file in UTF-8, not in UTF-16"
   end
-  local ids = lists.matches(text:gsub("^\xEF\xBB\xBF", ""), "%S+")
+  text, why = user_text.decode(text)
+  if not text then
+    return nil, why
+  end
+  local ids = lists.matches(text, "%S+")
   if not ids[1] then
     return nil, "expected a file with a node id on each line; it is empty"
   end

@@ -1,5 +1,7 @@
 --- The ids of a cluster's nodes.
 
+local failure = require "sim.base.failure"
+local graph = require "sim.graph"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local services = require "sim.services"
@@ -40,6 +42,17 @@ function node_ids.kind(text)
   if #ids > kinds.MAX_NODES then
     return nil, ("expected at most %d node ids"):format(kinds.MAX_NODES)
   end
+  return ids
+end
+
+--- Returns the nodes of a graph file. Raises a failure that names the file if a cluster cannot have
+--- these nodes.
+---@param path string
+---@return string[]? # nil if the file is invalid, which is reported when the graph is built
+function node_ids.of_file(path)
+  local ids = graph.nodes_in(path)
+  local why = ids and ids[1] and select(2, node_ids.kind(table.concat(ids, ",")))
+  failure.need(not why, ("%s: %s"):format(path, why), failure.BAD_OPTIONS)
   return ids
 end
 

@@ -9,6 +9,7 @@ local kinds = require "sim.base.kinds"
 local limits = require "sim.options.limits"
 local lists = require "sim.base.lists"
 local maelstrom = require "sim.options.maelstrom"
+local node_ids = require "sim.options.node_ids"
 local option_table = require "sim.options.table"
 local program = require "cli.program"
 local sorted = require "hearsay.sorted"
@@ -207,7 +208,7 @@ local function take_nodes_of_file(opts, command)
   local files = lists.filter(opts.several and opts.several.topology or { opts.topology },
     graph.is_edge_list)
   if files[1] and not (opts.given.nodes or opts.node_count or opts.live) then
-    local ids = graph.cluster_nodes(files[1]) or opts.nodes
+    local ids = node_ids.of_file(files[1]) or opts.nodes
     local option, text = graph.nodes_option(ids)
     take_option(opts, flags_of(command)["--" .. option], text)
     opts.has_nodes_of_file = true
@@ -253,7 +254,7 @@ local function is_part(word)
   if word:find("^%-") or word:find("^[%a_][%w_]*=") then
     return false
   end
-  local text = system.is_file(word) and system.read(word)
+  local text = system.is_file(word) and system.read_text(word)
   return word:lower():find("%.json$") or text and (text:find("^%s*[{[]") or not text:find("%S"))
 end
 

@@ -8,6 +8,7 @@ local escape = require "sim.base.escape"
 local json = require "hearsay.json"
 local randoms = require "hearsay.random"
 local sorted = require "hearsay.sorted"
+local user_text = require "hearsay.internal.user_text"
 
 ---@class sim.Sandbox
 ---@field on_catch fun(err: any)? gets each error that the file's pcall catches
@@ -151,8 +152,7 @@ end
 ---@return function?, string?
 function Sandbox:load(source, path)
   self.is_user_source["@" .. path] = true
-  local code = source:gsub("^\xEF\xBB\xBF", ""):gsub("^#[^\n]*", "")
-  return load(code, "@" .. path, "t", self.globals)
+  return load(user_text.lua_code(source), "@" .. path, "t", self.globals)
 end
 
 --- Creates a coroutine that raises an error once it has run for too long or used too much memory.

@@ -172,12 +172,7 @@ end
 ---@param text string
 ---@param take fun(v: any, line: integer)
 function edn_reader.each(text, take)
-  local self = setmetatable({ text = text, at = text:find("^\xEF\xBB\xBF") and 4 or 1, counted = 1,
-    lines = 1 }, Reader)
-  local _, bad = utf8.len(text)
-  if bad or text:find("\0", 1, true) then
-    self:refuse(bad or text:find("\0", 1, true) or 1, "expected a text in UTF-8")
-  end
+  local self = setmetatable({ text = text, at = 1, counted = 1, lines = 1 }, Reader)
   local function take_next()
     local line = self:line_at(self.at)
     take(self:form(1), line)

@@ -50,6 +50,7 @@ local spread_schema = require "sim.spread.schema"
 local system = require "sim.base.system"
 local timing = require "sim.record.timing"
 local unanswered = require "sim.diagnosis.unanswered"
+local user_text = require "hearsay.internal.user_text"
 local value = require "sim.base.value"
 local verdicts = require "sim.show.verdict"
 local workloads = require "sim.workloads"
@@ -260,14 +261,6 @@ local OPERATION = object({
   error = object({ name = text, text = text }, { cause = object({ kind = text, text = text }) }),
 })
 
--- Removes what an editor may have added: a byte order mark, and carriage returns.
-local function plain_text(content)
-  if content:sub(1, 3) == "\xEF\xBB\xBF" then
-    content = content:sub(4)
-  end
-  return content:find("\r", 1, true) and content:gsub("\r\n?", "\n") or content
-end
-
 -- Decodes an object and checks it. Returns it, or nil and what is wrong.
 local function decode(encoded, check)
   local v, why = json.decode(encoded, true, true)
@@ -280,10 +273,10 @@ end
 
 local function read(folder, name)
   local found, why = system.read(folder .. "/" .. name)
-  need(not found or not found:sub(1, 4):find("\0"), name .. ": expected UTF-8, not UTF-16")
-  return need(found and plain_text(found), why and ("%s: %s; expected the folder of a run, with "
-    .. "the files that %s help format describes"):format(name, why:match("[^: ][^:]*$"),
-    program.sim))
+  need(found, why and ("%s: %s; expected the folder of a run, with the files that %s help format "
+    .. "describes"):format(name, why:match("[^: ][^:]*$"), program.sim))
+  found, why = user_text.decode(found)
+  return need(found, why and ("%s: %s"):format(name, why))
 end
 
 local function read_copies(run, folder)

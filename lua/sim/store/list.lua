@@ -23,7 +23,7 @@ local verdicts = require "sim.show.verdict"
 ---@field is_of_maelstrom boolean?
 
 local function decode(path)
-  local content = json.decode((system.read(path) or ""):gsub("^\xEF\xBB\xBF", ""), false, true)
+  local content = json.decode(system.read_text(path) or "", false, true)
   return type(content) == "table" and content or nil
 end
 

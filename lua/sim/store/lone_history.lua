@@ -12,6 +12,7 @@ local parser = require "sim.options.parser"
 local sorted = require "hearsay.sorted"
 local store = require "sim.store"
 local system = require "sim.base.system"
+local user_text = require "hearsay.internal.user_text"
 local value = require "sim.base.value"
 local workloads = require "sim.workloads"
 
@@ -103,7 +104,7 @@ end
 ---@return boolean has_times
 function lone_history.read(text, name, folder)
   local history, has_times
-  text = text:gsub("^\xEF\xBB\xBF", "")
+  text = failure.need(user_text.decode(text))
   if text:find('^%s*{%s*"') and not jepsen_reader.is_json(text) then
     name = name or infer(lines_of(text))
     local found, why = store.history(text, name)
@@ -113,7 +114,7 @@ function lone_history.read(text, name, folder)
     failure.need(history[1], "it has no operations", NOTHING_TO_JUDGE)
     name = name or infer(history)
     if name == "kafka" and folder then
-      jepsen_reader.complete_polls(history, system.read(folder .. "history.txt") or "")
+      jepsen_reader.complete_polls(history, system.read_text(folder .. "history.txt") or "")
     end
     jepsen_reader.convert(history, name)
   end

@@ -80,7 +80,7 @@ end
 ---@param folder string
 ---@return sim.MaelstromRun
 function maelstrom_run.read(folder)
-  local text = system.read(folder .. "/results.edn") or ""
+  local text = system.read_text(folder .. "/results.edn") or ""
   local results = map_in(text)
   local ending = map_in("{" .. (text:sub(-100):match(":valid%? :?%l+}%s*$") or "}"))
   local line = format.clean(maelstrom_run.command_line(folder) or "")

@@ -174,9 +174,8 @@ function parts.read(line, command, figures)
     failure.BAD_OPTIONS)
   local found = {}
   for _, path in ipairs(paths) do
-    local text, why = system.read(path)
-    text = failure.need(text,
-      why and format.clean(("cannot read %s: %s"):format(path, why:match("[^: ][^:]*$"))))
+    local text, why = system.read_text(path)
+    text = failure.need(text, why and format.clean("cannot read " .. why))
     local content, not_json = json.decode(text)
     local is_list = command == "compare" and json.is_array(content) and content[1] ~= nil
     if type(content) ~= "table" or command == "compare" and not is_list and not content.format then

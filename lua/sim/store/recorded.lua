@@ -25,7 +25,7 @@ end
 ---@param folder string
 ---@return sim.Recorded
 local function read_run(folder)
-  local run, why = store.meta(failure.need(system.read(folder .. "/run.json")), folder)
+  local run, why = store.meta(failure.need(system.read_text(folder .. "/run.json")), folder)
   run = failure.need(run, format.clean(("%s: %s"):format(folder, why)), failure.BAD_OPTIONS)
   if run.opts.live then
     refuse(folder, "a run on real machines cannot be replayed")
@@ -51,7 +51,7 @@ end
 ---@param path string
 ---@return sim.Recorded
 local function read_finding(path)
-  local content, why = json.decode(failure.need(system.read(path)), true, true)
+  local content, why = json.decode(failure.need(system.read_text(path)), true, true)
   local finding = dig(content, "failures", 1) or content
   local found = dig(finding, "shrunk", "provenance") or dig(finding, "provenance")
   if not found then

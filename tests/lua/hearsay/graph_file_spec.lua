@@ -270,7 +270,8 @@ describe("a graph file", function()
 
   it("with too many nodes is refused before its later lines are read", function()
     local text = "a b\nb c\nc d\nd e\ne f\nf g\n" .. 'g "not closed\n'
-    assert.matches("more than 3 nodes", select(2, failure.catch(graph_file.parse, "a", text, 3)))
+    local _, why = failure.catch(graph_file.parse, "a", text, 3)
+    assert.matches("more than 3 nodes", why)
     assert.equal(3, #graph_file.parse("a", "from to\na b\nb c\n", 3).nodes)
   end)
 end)

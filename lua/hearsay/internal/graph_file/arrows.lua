@@ -68,12 +68,14 @@ function arrows.read(text, graph)
   for line, number in cells.lines(text) do
     local chain, neighbours, latency = arrows.parse(line)
     if not (chain and chain[1] and neighbours) then
-      return refuse(number, 'expected a line such as "a: b c", "a -> b, c" or "a -- b 20", got '
+      refuse(number, 'expected a line such as "a: b c", "a -> b, c" or "a -- b 20", got '
         .. '"%s". Put names with spaces in quotes, and # before a title', line)
     elseif latency and line:find("^%s*%d+%D+%d+%s+%d+$") then
       refuse(number, 'is the last number a neighbour or a latency? Write "0 -> 1, 2" or '
         .. '"0 -> 1 2ms"')
     end
+    ---@cast chain string[]
+    ---@cast neighbours string[]
     for i = 2, #chain do
       graph:link(chain[i - 1], chain[i], number, latency, LATENCY)
     end

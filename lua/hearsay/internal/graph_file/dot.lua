@@ -55,8 +55,11 @@ end
 ---@param kind string
 ---@return string
 function Parser:expect(kind)
-  return self:take(kind) or refuse(self.line, 'expected %s, got "%s". Put names with other signs '
-    .. "than letters and digits in quotes", kind == "id" and "a name" or kind, self.word)
+  if self.kind ~= kind then
+    refuse(self.line, 'expected %s, got "%s". Put a name in quotes if it has more than letters and '
+      .. "digits", kind == "id" and "a name" or kind, self.word)
+  end
+  return assert(self:take(kind))
 end
 
 --- Reads any lists of attributes, and returns them with the defaults.

@@ -52,7 +52,8 @@ end
 ---@param header hearsay.graph_file.Header?
 ---@param graph hearsay.graph_file.Links
 function edge_list.read(rows, header, graph)
-  local from, to, width, column, field = 1, 2, 3, 3, THIRD
+  local from, to, width = 1, 2, 3
+  local column, field = 3, THIRD ---@type integer?, hearsay.graph_file.Field?
   if header then
     from, to = header.from, assert(header.to)
   end

@@ -25,30 +25,31 @@ return function(text, graph)
   if not text:find("</graphml%s*>") then
     refuse(line_of(#text), "expected </graphml>; save the whole graph as GraphML")
   end
-  local names, defaults, key, fields = {}, {}, {}, {} -- `fields` are those of the open element
+  local names, defaults, key, open = {}, {}, {}, nil -- `open` is the current node or edge
   for at, element, tag, content in text:gmatch("()<([%w:/]+)([^>]*)>([^<]*)") do
+    local line = line_of(at --[[@as integer]])
     if element == "key" then
       key = attributes_of(tag)
       names[key.id or ""] = key["attr.name"] or key.id
     elseif element == "default" and key["for"] ~= "node" and key["for"] ~= "graph" then
       defaults[names[key.id] or ""] = content:match("^%s*(.*%S)")
     elseif items[element] then
-      fields = attributes_of(tag)
+      local fields = attributes_of(tag)
       for name, value in pairs(element == "edge" and defaults or {}) do
         fields[name] = fields[name] or value
       end
-      table.insert(items[element], { place = line_of(at), fields = fields })
-      fields = tag:find("/$") and {} or fields
-    elseif element == "data" then
+      table.insert(items[element], { place = line, fields = fields })
+      open = not tag:find("/$") and items[element][#items[element]]
+    elseif element == "data" and open then
       local id = attributes_of(tag).key or ""
       local name = names[id] or id
       if name ~= "id" and name ~= "source" and name ~= "target" then
-        fields[name] = declared.unescape(content:match("^%s*(.*%S)") or "")
+        open.fields[name] = declared.unescape(content:match("^%s*(.*%S)") or "")
       end
     elseif element == "/node" or element == "/edge" then
-      fields = {}
+      open = nil
     elseif element == "hyperedge" then
-      refuse(line_of(at), "a hyperedge is not a link; replace it with edges")
+      refuse(line, "a hyperedge is not a link; replace it with edges")
     end
   end
   declared.build(items.node, items.edge, graph)

@@ -85,7 +85,8 @@ return function(text, graph)
   if json.is_array(list) and type(list[1]) ~= "string" then
     local nodes, links = items_of(value.nodes, "node"), items_of(list, "link")
     resolve_ends(nodes, links)
-    return declared.build(nodes, links, graph)
+    declared.build(nodes, links, graph)
+    return
   end
   graph.form = "read as each node's neighbours; each link counts in both directions"
   for _, name in ipairs(sorted.keys(value)) do

@@ -114,8 +114,8 @@ function Latencies:add(from, to, place, text, field)
     self.has_commas = self.has_commas or text:find(",") ~= nil
   end
   self.dotted = self.dotted or text:find("^[1-9]%d?%d?[,.]%d%d%d%f[^%deE]") and place
-  local ms = number and number * (unit or field.unit or 1.0) / (field.is_round_trip and 2 or 1)
-  if not (ms and ms >= 0 and ms <= MAX_MS) then
+  local ms = (number or -1) * (unit or field.unit or 1.0) / (field.is_round_trip and 2 or 1)
+  if ms < 0 or ms > MAX_MS then
     refuse(place, 'expected a latency from 0 to 1,000,000 ms in %s, got "%s"', field.title, text)
   elseif self.dotted and self.has_commas then
     refuse(self.dotted, "a latency could have thousands or decimals; write 1200 or 1.2")

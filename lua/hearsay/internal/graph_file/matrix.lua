@@ -18,7 +18,8 @@ local matrix = {}
 ---@param cell string?
 ---@return number? # 0 if the cell means "no link", and nil if it is not a number
 local function entry(cell)
-  return not cell and 0 or tonumber(cell) or WORDS[cell:lower()] or latencies.number(cell)
+  cell = cell or ""
+  return tonumber(cell) or WORDS[cell:lower()] or (latencies.number(cell))
 end
 
 -- Whether a test holds for the entries of all rows, from a column on.

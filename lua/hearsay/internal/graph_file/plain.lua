@@ -25,7 +25,8 @@ return function(text, graph)
   if not first then
     return
   elseif first:find("^%s*{") then
-    return require("hearsay.internal.graph_file.json")(text, graph)
+    require("hearsay.internal.graph_file.json")(text, graph)
+    return
   elseif arrows.parse(first) or first:find("^%s*[^%s,;]+:%s") then
     arrows.read(text, graph)
   else

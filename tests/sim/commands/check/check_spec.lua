@@ -165,7 +165,7 @@ describe("./sim check", function()
       [write .. "{:type :ok :value}"] = "line 2: this map has a key without a value",
       [write .. '\n{:error "x}'] = "line 3: this string is never closed",
       [write .. "{:time 12x}"] = "line 2: 12x is not a number",
-      [write .. "\xff"] = "line 2: expected a text in UTF-8",
+      [write .. "\xff"] = "line 2: it is not UTF-8",
       [write .. ("["):rep(500)] = "line 2: values are nested more than 100 deep",
       [write .. "7"] = "line 2: expected an operation",
       [write .. "{:type :done}"] = 'line 2: :type is "done"',
