@@ -1,10 +1,15 @@
-/* hearsay.terminal: tells lua/cli whether a standard stream is a terminal or a pipe, and how large
- * the terminal is. */
+/* hearsay.terminal: tells lua/cli whether a standard stream is a terminal or a pipe, how large
+ * the terminal is, and how many of its columns a text takes. */
 #include "bind/bind.h"
 
+#include <locale.h>
 #include <sys/ioctl.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include <wchar.h>
+#ifdef __APPLE__
+#include <xlocale.h>
+#endif
 
 /*** Whether a descriptor is a terminal.
  * @tparam integer descriptor 1 for standard output, 2 for standard error */
@@ -47,13 +52,33 @@ static int rows(lua_State *L)
   return 1;
 }
 
+/*** How many columns a character takes. One that the C library does not know takes one.
+ * @tparam integer code its code point
+ * @treturn integer 0, 1 or 2 */
+static int character_width(lua_State *L)
+{
+  const wchar_t character = (wchar_t)luaL_checkinteger(L, 1);
+  /* The locale applies only to this call and only to characters, so the user's environment cannot
+   * change the result, and the format of numbers stays as it is. macOS calls it "UTF-8". */
+  locale_t utf8 = newlocale(LC_CTYPE_MASK, "C.UTF-8", (locale_t)0);
+  if (utf8 == (locale_t)0)
+    utf8 = newlocale(LC_CTYPE_MASK, "UTF-8", (locale_t)0);
+  int width = -1;
+  if (utf8 != (locale_t)0) {
+    locale_t before = uselocale(utf8);
+    width = wcswidth(&character, 1);
+    (void)uselocale(before);
+    freelocale(utf8);
+  }
+  lua_pushinteger(L, width < 0 ? 1 : width);
+  return 1;
+}
+
 int bind_terminal(lua_State *L)
 {
-  static const luaL_Reg functions[] = {{"columns", columns},
-                                       {"is_pipe", is_pipe},
-                                       {"is_terminal", is_terminal},
-                                       {"rows", rows},
-                                       {NULL, NULL}};
+  static const luaL_Reg functions[] = {
+    {"character_width", character_width}, {"columns", columns}, {"is_pipe", is_pipe},
+    {"is_terminal", is_terminal},         {"rows", rows},       {NULL, NULL}};
   luaL_newlib(L, functions);
   return 1;
 }

@@ -3,9 +3,37 @@
 
 local layout = {}
 
---- Returns the number of columns that a text in UTF-8 takes.
+-- The columns of each character that is not ASCII, by its code point. Nodes use this module too,
+-- but have no hearsay.terminal and measure no text.
+local widths = setmetatable({}, { __index = function(self, code)
+  self[code] = require("hearsay.terminal").character_width(code)
+  return self[code]
+end })
+
+--- Returns the number of columns that a text in UTF-8 takes. A Chinese character takes two, and a
+-- combining accent none.
 function layout.columns(text)
-  return utf8.len(text) or #text
+  local count = utf8.len(text) or #text
+  if count < #text then
+    for _, code in utf8.codes(text) do
+      count = code < 0x80 and count or count + widths[code] - 1
+    end
+  end
+  return count
+end
+
+--- Returns the longest start of a text that fits into a width in columns.
+function layout.start(text, width)
+  if not utf8.len(text) then
+    return text:sub(1, math.max(width, 0))
+  end
+  for at, code in utf8.codes(text) do
+    width = width - (code < 0x80 and 1 or widths[code])
+    if width < 0 then
+      return text:sub(1, at - 1)
+    end
+  end
+  return text
 end
 
 --- Pads a text with spaces on the right, to a width in columns.
@@ -69,8 +97,7 @@ function layout.cut(text, width)
   if layout.columns(text) <= width then
     return text
   end
-  local ending = utf8.len(text) and utf8.offset(text, width - 1) or width - 1
-  return text:sub(1, ending - 1) .. ".."
+  return layout.start(text, width - 2) .. ".."
 end
 
 --- Rounds a number and adds commas: 1,700.

@@ -8,8 +8,8 @@ local value = require "sim.base.value"
 --- Also has the functions of cli.layout.
 local format = {
   clean = layout.clean, columns = layout.columns, cut = layout.cut, pad = layout.pad,
-  pad_left = layout.pad_left, shell_lines = layout.shell_lines, wrap = layout.wrap,
-  whole = layout.whole,
+  pad_left = layout.pad_left, shell_lines = layout.shell_lines, start = layout.start,
+  wrap = layout.wrap, whole = layout.whole,
 }
 
 --- A time in milliseconds, with as many digits as matter.

@@ -46,7 +46,14 @@ end
 ---@return string
 local function cut_start(name, width)
   local over = format.columns(name) - width
-  return over > 0 and ".." .. name:sub(utf8.offset(name, over + 3) or #name + 1) or name
+  if over <= 0 then
+    return name
+  end
+  local dropped = format.start(name, over + 2)
+  if format.columns(dropped) < over + 2 then -- the cut would split a wide character
+    dropped = format.start(name, over + 3)
+  end
+  return ".." .. name:sub(#dropped + 1)
 end
 
 -- Adds a table with a column for each figure that some line has. The columns that do not fit

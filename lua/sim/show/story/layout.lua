@@ -27,8 +27,8 @@ end
 local function fold(text, width)
   local rows = {}
   for _, row in ipairs(format.columns(text) <= width and { text } or wrap(text, width)) do
-    while (utf8.len(row) or 0) > width do
-      table.insert(rows, row:sub(1, utf8.offset(row, width + 1) - 1))
+    while utf8.len(row) and format.columns(row) > math.max(width, 2) do
+      table.insert(rows, format.start(row, math.max(width, 2)))
       row = row:sub(#rows[#rows] + 1)
     end
     table.insert(rows, row)

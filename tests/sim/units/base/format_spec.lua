@@ -28,6 +28,12 @@ describe("format", function()
     assert.same({}, format.wrap("  ", 7))
   end)
 
+  it("measures a text in the columns of a terminal", function()
+    assert.same({ 5, 1, 2 }, { format.columns("a東京"), format.columns("e\u{301}"),
+      format.columns("✔…") })
+    assert.same({ "東京 ", "東.." }, { format.pad("東京", 5), format.cut("東京大阪", 5) })
+  end)
+
   it("cuts what is too long", function()
     assert.equal("éééé", format.cut("éééé", 4))
     assert.equal("éé..", format.cut("ééééé", 4))
