@@ -1,5 +1,8 @@
 /* hearsay.terminal: tells lua/cli whether a standard stream is a terminal or a pipe, how large
  * the terminal is, and how many of its columns a text takes. */
+#ifndef __APPLE__
+#define _XOPEN_SOURCE 700 /* for wcswidth; on macOS it would hide the size of a terminal */
+#endif
 #include "bind/bind.h"
 
 #include <locale.h>
