@@ -15,14 +15,16 @@
 local gossip = require "hearsay.gossip"
 local node = require "hearsay"
 
-local parameters = node.parameters({
+local policy = node.parameters({
+  topology = "total", -- a node's possible peers: try "ring", "grid" or "given"
+  policy = "push_pull",
   window = 0.5, -- seconds from one push of a node to its next: longer is cheaper and slower
 }, ...)
 
-local spread = gossip.start { policy = "push_pull", window = parameters.window }
+local spread = gossip.start(policy)
 
 node.on("topology", function()
-  return { type = "topology_ok" } -- this script has its own
+  return { type = "topology_ok" } -- for "given", `spread` has taken the neighbours already
 end)
 
 node.on("broadcast", { message = "any" }, function(msg)

@@ -59,6 +59,9 @@ end
 ---@return hearsay.gossip.graph.Part
 local function build(wanted, needs_hops)
   local graphs, files = require "hearsay.internal.graph", require "hearsay.internal.script_files"
+  if wanted == "total" and not needs_hops then -- the whole graph would cost each node n² steps
+    return { neighbours = table.move(cluster.peers, 1, #cluster.peers, 1, {}) }
+  end
   local from = graphs.name_of(wanted) and node.id or cluster.ids[1]
   if is_file(wanted) then
     -- io.output raises an error in the sandbox, where a script cannot read files.
