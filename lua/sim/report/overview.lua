@@ -43,9 +43,12 @@ end
 function overview.verdict(account)
   if not only_misses_limits(account) then
     local word, text = accounts.words(account)
-    return word:sub(1, 1) .. word:sub(2):lower(),
-      account.is_qualified and "Valid " .. account.headline
-        or table.concat({ text, account.overlooked }, ". ")
+    local detail = account.is_qualified and "Valid " .. account.headline
+      or table.concat({ text, account.overlooked }, ". ")
+    if account.standing and not account.challenge then -- the challenge's limits do not apply
+      detail = ("%s. %s."):format(detail:gsub("%.$", ""), account.standing)
+    end
+    return word:sub(1, 1) .. word:sub(2):lower(), detail
   end
   local sentences = lists.map(account.figures, function(figure)
     local subject = figure.key == "servers" and "The nodes sent %s messages per operation"

@@ -99,6 +99,24 @@ class ReportTest(RunCase):
             self.assertEqual(expected, self.all("#time svg",
                                                 "e.querySelectorAll('.window, .fault').length"))
 
+    def test_the_times_of_faults_are_written(self):
+        self.open("members")
+        self.assertEqual(["from 2 to 12 s", "partition"], self.all(".fault-times td", "e.innerText")[:2])
+        self.open("hubless")
+        self.assertIn("from 2 s on", self.text(".fault-times"))
+        b = self.open(PARTITIONED)
+        times = b.run("return hearsay.data.faults.map(f => [f.from_us / 1e6, f.to_us / 1e6])")
+        written = self.all(".fault-times td:first-child", "e.innerText")
+        self.assertEqual(3, len(written))
+        for (start, end), text in zip(times, written):
+            found = re.fullmatch(r"from ([\d.]+) to ([\d.]+) s", text)
+            self.assertAlmostEqual(start, float(found[1]), delta=0.001)
+            self.assertAlmostEqual(end, float(found[2]), delta=0.001)
+
+    def test_a_run_with_faults_says_that_the_limits_of_its_challenge_do_not_apply(self):
+        self.open("hubless")
+        self.assertIn("3e's limits do not apply to a run with faults", self.text(".verdict"))
+
     def test_the_cursor_follows_the_keys_and_the_pointer(self):
         b = self.open(PARTITIONED)
         b.run("document.querySelector('#time svg').focus()")

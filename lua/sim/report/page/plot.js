@@ -142,7 +142,7 @@
       const a = Math.max(f.left, f.x(fault.from_us)), b = Math.min(f.right, f.x(fault.to_us));
       if (b < f.left || a > f.right) continue;
       f.back.prepend(s("rect", { class: "fault", x: a, y: f.top, width: Math.max(1, b - a),
-        height: f.bottom - f.top }, s("title", {}, `${fault.fault}: ${fault.text}`)));
+        height: f.bottom - f.top }, s("title", {}, hearsay.faultText(fault))));
     }
   }
 

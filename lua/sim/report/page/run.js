@@ -63,6 +63,15 @@
     return data;
   };
 
+  // When a fault was active, such as "from 3.3 to 6 s".
+  hearsay.faultTimes = ({ from_us: from, to_us: to, isPermanent }) => {
+    const second = (us) => Number((us / 1e6).toFixed(3));
+    if (isPermanent) return `from ${second(from)} s on`;
+    return to > from ? `from ${second(from)} to ${second(to)} s` : `at ${second(from)} s`;
+  };
+  // A fault with its nodes and its times.
+  hearsay.faultText = (fault) => `${fault.fault}: ${fault.text}, ${hearsay.faultTimes(fault)}`;
+
   // The effect of all faults at a moment: `faults` that are active; `silent`, a map of nodes that
   // cannot reply to a word for that; isCut(a, b), whether a or b does not hear the other; and
   // isApart(node), whether it does not hear most of the others.

@@ -240,7 +240,7 @@ hearsay.panel({
         clock.textContent = hasValues ? took(Math.min(t, story.latest) - story.start) : seconds(t);
         counted.textContent = hasValues ? `${known} of ${servers} nodes know it`
           : `${count(flights, "message")} in flight`;
-        now.replaceChildren(...faults.map((f) => h("div", {}, `${f.fault}: ${f.text}`)));
+        now.replaceChildren(...faults.map((f) => h("div", {}, shared.faultText(f))));
         Object.assign(stage.dataset, { known, flights, time: t });
       };
     }

@@ -51,7 +51,7 @@ hearsay.panel({
       const near = points.filter((p) => place(p[0]) === i).map((p) => p[1]).sort((a, b) => a - b);
       return [seconds(us, 1),
         ...faults.filter((fault) => us >= fault.from_us && us <= fault.to_us)
-          .map((fault) => `${fault.fault}: ${fault.text}`),
+          .map(shared.faultText),
         leaders?.describe(us),
         near.length && `median latency ${milliseconds(near[near.length >> 1])} ms`,
         `${whole(all[i] * perSecond)} operations/s`
@@ -89,13 +89,12 @@ hearsay.panel({
       if (faults.length) {
         const height = 20 * kinds.length + 6;
         const f = frame({ width, height, margin: [2, 8, 2, 52], x,
-          label: `Faults: ${faults.map((w) =>
-            `${w.text} from ${seconds(w.from_us, 1)} to ${seconds(w.to_us, 1)}`).join("; ")}.` });
+          label: `Faults: ${faults.map(shared.faultText).join("; ")}.` });
         kinds.forEach((kind, row) => {
           for (const w of faults.filter((fault) => fault.fault === kind)) {
             const a = f.x(w.from_us), b = Math.max(a + 1, f.x(w.to_us)), y = 2 + 20 * row;
             f.area.append(s("rect", { class: "window", x: a, width: b - a, y, height: 17, rx: 3 },
-              s("title", {}, `${kind}: ${w.text}`)));
+              s("title", {}, shared.faultText(w))));
             const room = Math.floor((b - a - 10) / 6.2);
             if (room > 3) {
               f.area.append(s("text", { class: "window-text", x: a + 5, y: y + 12.5 },
@@ -139,6 +138,16 @@ hearsay.panel({
       `${ratio(data.figures.servers)} overall.`));
       box.replaceChildren(...list);
     });
+
+    // The bars have no room for the times. A long list starts folded.
+    const UNFOLDED = 12;
+    if (faults.length) {
+      root.append(h("details", { class: "fault-times", open: faults.length <= UNFOLDED },
+        h("summary", {}, `${shared.count(faults.length, "fault")}, with times`),
+        shared.table(["when", "fault", "effect"],
+          faults.map((fault) => [shared.faultTimes(fault), fault.fault, fault.text]),
+          "Faults and their times", [0, 1, 2])));
+    }
 
     const rows = all.map((n, i) => [seconds(i * bucket, 1), whole(n), whole(failed[i]),
       whole(unknown[i]), hasJournal ? whole(sent[i]) : "",
