@@ -5,6 +5,7 @@ local challenges = require "sim.options.challenges"
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
 local page = require "sim.report.page"
+local probe = require "sim.program.probe"
 local program = require "cli.program"
 local system = require "sim.base.system"
 
@@ -71,6 +72,13 @@ local function variants(examples)
   end
 end
 
+-- Whether an example's nodes handle the topology message. This loads its script.
+local function has_topology(example)
+  local path = BUILT .. example.name .. ".lua"
+  assert(system.write(path, example.script))
+  return lists.contains(assert(probe({ path }), path .. " does not load").types, "topology")
+end
+
 -- Reads the completions of the editor from lua/types: for each
 -- module a list of `{sign, name, arguments, help}`; the sign is "." or ":".
 local function completions()
@@ -98,6 +106,9 @@ local examples, kinds = {}, {}
 tasks(examples)
 tutorial(examples)
 variants(examples)
+for _, example in ipairs(examples) do
+  example.hasTopology = has_topology(example)
+end
 
 for i, name in ipairs(faults.names) do
   kinds[i] = { name = name, help = faults.get(name).help }

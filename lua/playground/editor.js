@@ -5,6 +5,7 @@ import { HighlightStyle, StreamLanguage, foldEffect, indentUnit, syntaxHighlight
   from "@codemirror/language";
 import { lua } from "@codemirror/legacy-modes/mode/lua";
 import { setDiagnostics } from "@codemirror/lint";
+import { EditorState } from "@codemirror/state";
 import { EditorView, keymap } from "@codemirror/view";
 import { tags } from "@lezer/highlight";
 
@@ -53,11 +54,11 @@ const offer = (modules) => (context) => {
       ({ label, detail, info, type: detail ? "function" : "property" })) };
 };
 
-// Calls change(text, isTyped) after each change; `isTyped` is false for those of `replace`.
+// Calls change(text, isTyped) after each change; `isTyped` is false for `replace` and `open`.
 export function createEditor(parent, modules, change, label = "Node script") {
   let isTyped = true;
   const language = StreamLanguage.define(lua);
-  const view = new EditorView({ parent, extensions: [
+  const extensions = [
     basicSetup, keymap.of([indentWithTab]), indentUnit.of("  "), language,
     language.data.of({ autocomplete: offer(modules) }),
     syntaxHighlighting(colours), look, EditorView.lineWrapping,
@@ -66,7 +67,8 @@ export function createEditor(parent, modules, change, label = "Node script") {
     EditorView.updateListener.of((update) => {
       if (update.docChanged) change(update.state.doc.toString(), isTyped);
     }),
-  ] });
+  ];
+  const view = new EditorView({ parent, extensions });
   return {
     text: () => view.state.doc.toString(),
     // Replaces a part.
@@ -75,10 +77,15 @@ export function createEditor(parent, modules, change, label = "Node script") {
       view.dispatch({ changes: { from, to, insert } });
       isTyped = true;
     },
-    // Begins another script, and folds the comment at its top to one line.
-    open(script) {
-      this.replace(script, 0, view.state.doc.length);
-      const [first, rest] = /^---?[^\n]*((?:\n--[^\n]*)*)/.exec(script) || ["", ""];
+    // Begins another text. It gets a new undo history, since undoing this step would replace the
+    // text by the one before it.
+    open(text) {
+      view.setState(EditorState.create({ doc: text, extensions }));
+      change(this.text(), false);
+    },
+    // Folds the comment at the top to one line.
+    foldHeader() {
+      const [first, rest] = /^---?[^\n]*((?:\n--[^\n]*)*)/.exec(this.text()) || ["", ""];
       if (rest) {
         view.dispatch({ effects: foldEffect.of({ from: first.length - rest.length,
           to: first.length }) });

@@ -37,9 +37,7 @@ export function createGraph({ h, choice }, scriptBox, completions, use) {
     scriptBox.hidden = i === 1;
     box.hidden = label.hidden = i === 0;
   });
-  const unused = h("p", { class: "unused-graph", role: "status", hidden: true },
-    `This run did not use ${GRAPH_FILE}, since the script ignores the topology message. `
-    + "The examples 3b and 3c use it.");
+  const unused = h("p", { class: "unused-graph", role: "status", hidden: true });
   tabs.classList.add("tabs");
   tabs.append(label);
   scriptBox.before(tabs, unused);
@@ -47,20 +45,28 @@ export function createGraph({ h, choice }, scriptBox, completions, use) {
   const editor = createEditor(box, completions,
     (/** @type {string} */ _, /** @type {boolean} */ isTyped) => isTyped && use(true, true),
     "Topology script");
-  editor.replace(STARTER, 0, 0);
+  editor.open(STARTER);
   return {
     /** The text, if runs use it. @returns {string|undefined} */
     text: () => isUsed.checked ? editor.text() : undefined,
-    /** @param {string} [text] of a link; without one the editor keeps its own */
+    /** The text, whether or not runs use it. @returns {string} */
+    typed: editor.text,
+    /** @param {string} [text] of a link or a draft; without one the editor keeps its own */
     open(text) {
-      if (text !== undefined) editor.replace(text, 0, editor.text().length);
+      if (text !== undefined) editor.open(text);
     },
     /** @param {boolean} is whether the options name the graph */
     show(is) {
       isUsed.checked = is;
     },
-    /** @param {boolean} is whether the last run ignored the topology that its options name */
-    showUnused(is) {
+    /**
+     * @param {boolean} [is] whether the last run ignored the topology that its options name
+     * @param {boolean} [hasOwnGraph] whether its script chose another one
+     */
+    showUnused(is, hasOwnGraph) {
+      unused.textContent = `This run did not use ${GRAPH_FILE}, since the script ` + (hasOwnGraph
+        ? 'chooses its own topology. Change that to "given" in mine.lua.'
+        : "ignores the topology message. The examples 3b and 3c use it.");
       unused.hidden = !(is && isUsed.checked);
     },
     mark: editor.mark,

@@ -2,8 +2,10 @@
 -- reads the files.
 -- @module playground
 
+local accounts = require "sim.show.account"
 local arguments = require "sim.cli.arguments"
 local challenges = require "sim.options.challenges"
+local commands = require "sim.commands"
 local failure = require "sim.base.failure"
 local finding = require "sim.verdict.finding"
 local follow_up = require "sim.run.follow_up"
@@ -18,16 +20,18 @@ local system = require "sim.base.system"
 local verdicts = require "sim.show.verdict"
 
 local FOLDER = "run"
+local NO_HELP = "The playground has no --help. It takes the options of hearsay test, such as "
+  .. "--node-count 5, --rate 100, --time-limit 20, --latency 100 and --seed 2. The manual's page "
+  .. "of commands lists them all."
+
+-- The page has no other command. The parser would load them all to explain an unknown option.
+commands.names = { "test" }
 
 -- Returns why the run ended early, or the first error in the script, as the terminal says it.
 local function complaint_of(run)
-  local rows = lists.filter(verdicts.of(run).rows, function(row) return row.about == "nodes" end)
-  for _, row in ipairs(rows) do
-    if row.text:find("mine%.lua:%d") then
-      return row.text
-    end
-  end
-  return finding.fatal(run.findings) and rows[1] and rows[1].text
+  local notes = verdicts.notes(verdicts.of(run))
+  return lists.find(notes, function(note) return note:find("mine%.lua:%d") end)
+    or finding.fatal(run.findings) and notes[1]
 end
 
 -- Prints the part of the load that is done, each second of virtual time.
@@ -46,7 +50,9 @@ local last -- the last run, for its page
 local function test(name, words)
   local opts, message = failure.catch(arguments.read, words, "test")
   local run
-  if opts then
+  if opts and opts.help then
+    message = NO_HELP
+  elseif opts then
     run, message = runner.run(opts.run, { tells_late = true, on_start = function(world)
       if opts.report then
         world:journal() -- turns it on
@@ -57,14 +63,19 @@ local function test(name, words)
   if not run then
     return { problem = message }
   end
-  run = results.for_challenge(follow_up.of(run), challenges.tasks[name] and name)
+  local task = challenges.tasks[opts.challenge or name]
+  run = results.for_challenge(follow_up.of(run), task and task.name)
   last = run
-  local of, task = keys.figures(run), challenges.tasks[name]
-  local is_passed, rows = challenges.judge(task or {}, of)
+  local of, account = keys.figures(run), accounts.of(run)
+  local judged = task and (account.challenge or not task.limits) and task or nil
+  local is_passed, rows = challenges.judge(judged or {}, of)
   return {
-    isShown = opts.report, passes = task and is_passed, rows = rows,
+    isShown = opts.report, task = task and task.name, passes = judged and is_passed, rows = rows,
+    isCorrect = of.valid == true or accounts.misses_limits(account),
+    exemption = not judged and account.standing or nil,
     figures = of, fingerprint = run.fingerprint, complaint = complaint_of(run),
     ignoresGraph = not run.rules.has_topology or own_topology.warning(run) ~= nil,
+    hasOwnGraph = (run.results.spread or {})["chosen-graph"] ~= nil,
   }
 end
 
@@ -79,11 +90,14 @@ end
 --- Runs a test and writes `run/results.json`: `problem`, why it could not run; or
 --
 --   - figures: see sim.run.results
---   - passes, rows: whether it passes the challenge, and the figures as texts, see
+--   - task, passes, rows: the challenge, whether the run passes it, and the figures as texts, see
 --     sim.options.challenges
+--   - exemption: why the challenge's limits do not apply. Such a run has no `passes`
+--   - isCorrect: whether it is valid, or only misses a limit
 --   - fingerprint
 --   - complaint: what ended the run, or an error in the script
 --   - ignoresGraph: whether the nodes made no use of --topology
+--   - hasOwnGraph: whether the script chose a graph itself
 --   - isShown: whether it has a page, which `--no-report` prevents
 --
 -- Without arguments it writes the page of the last test, `run/report.html`.

@@ -7,7 +7,7 @@ const LONG_MS = 120;
 
 function firstHalf({ words, ...test }) {
   const at = words.indexOf("--time-limit") + 1;
-  return { ...test, words: at ? words.with(at, String(Math.ceil(words[at] / 2))) : words };
+  return { ...test, words: words.with(at, String(Math.ceil(words[at] / 2))) };
 }
 
 const figures = (test) => ({ ...test, words: [...test.words, "--no-report"] });
@@ -18,7 +18,8 @@ export function createQuick(data, found) {
   const asked = createRunner(data), leading = createRunner(data), kept = new Map();
   let ahead = [], place = 0, took = 0;
 
-  // Runs a test, see bench.js, unless it is known, and calls done(results).
+  // Runs a test, see bench.js, unless it is known, and calls done(results). The results of half a
+  // run have `isEstimate`.
   function run(test, done) {
     const known = kept.get(key(test)), at = ahead.findIndex((other) => key(other) === key(test));
     if (at >= 0) place = at;
@@ -26,8 +27,9 @@ export function createQuick(data, found) {
       done(known);
       return;
     }
-    asked.run(figures(took > LONG_MS ? firstHalf(test) : test), (results) => {
-      done(results);
+    const isEstimate = took > LONG_MS && test.words.includes("--time-limit");
+    asked.run(figures(isEstimate ? firstHalf(test) : test), (results) => {
+      done({ ...results, isEstimate });
       lead(ahead, place);
     });
   }

@@ -52,21 +52,22 @@ export function createTrace({ s, frame, powers, responsive, tip, latencyName }, 
       example = chosen;
       trail = [];
       way = [];
+      draw();
     },
     // Draws the curve through the results for all values of the slider.
     lead(results) {
       way = results.map((r) => r.figures).filter((f) => f?.servers > 0 && f.median > 0);
       draw();
     },
-    // Adds the figures of a run (sim.run.results); `name` says what it was, such as "window 1.5".
+    // Adds the results of a run (init.lua); `name` says what it was, such as "window 1.5".
     // The limits apply only to a run with the challenge's own options.
-    add({ servers, median, valid, unit: of }, name, isChallenge) {
+    add({ figures: { servers, median, unit: of }, isCorrect }, name, isChallenge) {
       unit = of;
       hasLimits = isChallenge;
       if (!(servers > 0 && median > 0)) { // echo, say, has no messages between nodes
         trail = [];
       } else {
-        trail = [...trail, { servers, median, name, isGood: valid === true }].slice(-KEPT);
+        trail = [...trail, { servers, median, name, isGood: isCorrect }].slice(-KEPT);
       }
       root.hidden = false;
       width = width || Math.round(root.clientWidth);

@@ -17,6 +17,9 @@ import urllib.request
 START_SECONDS = 30
 OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))  # chromedriver is here
 ELEMENT = "element-6066-11e4-a52e-4f735466cecf"  # the key that the protocol has for elements
+KEYS = {"left": "\ue012", "up": "\ue013", "right": "\ue014", "down": "\ue015", "end": "\ue010",
+        "home": "\ue011", "enter": "\ue007", "tab": "\ue004", "escape": "\ue00c", "space": " ",
+        "backspace": "\ue003", "control": "\ue009"}
 
 
 class Browser:
@@ -85,15 +88,19 @@ class Browser:
 
     def keys(self, *names):
         """Presses keys, one after the other, wherever the focus is."""
-        codes = {"left": "\ue012", "up": "\ue013", "right": "\ue014", "down": "\ue015",
-                 "end": "\ue010", "home": "\ue011", "enter": "\ue007", "tab": "\ue004",
-                 "escape": "\ue00c", "space": " "}
         actions = []
         for name in names:
-            key = codes.get(name, name)
+            key = KEYS.get(name, name)
             actions += [{"type": "keyDown", "value": key}, {"type": "keyUp", "value": key}]
         self.ask("POST", "/actions", {"actions": [
             {"type": "key", "id": "keyboard", "actions": actions}]})
+
+    def chord(self, name):
+        """Presses a key while Ctrl is held."""
+        control, key = KEYS["control"], KEYS.get(name, name)
+        self.ask("POST", "/actions", {"actions": [{"type": "key", "id": "keyboard", "actions": [
+            {"type": "keyDown", "value": control}, {"type": "keyDown", "value": key},
+            {"type": "keyUp", "value": key}, {"type": "keyUp", "value": control}]}]})
 
     def point(self, selector, x=0.5, y=0.5, press=False):
         """Moves the pointer over an element, to a part of its width and height, and may click."""

@@ -1,15 +1,12 @@
 """The playground: the bench in a browser, and in Node.js."""
 import json
 import os
-import shutil
 import subprocess
 import tempfile
-import unittest
 
-from page_case import PageCase
+from playground_case import PAGE, PlaygroundCase
 from runs import ROOT
 
-PAGE = os.path.join(ROOT, "build", "playground.html")
 RUNS = [("challenges/%s.lua" % script, ["--seed", str(seed)] + options.split())
         for seed, script, options in (
             (1, "broadcast_3e", "--node-count 25 --rate 100 --time-limit 20 --latency 100"),
@@ -27,21 +24,7 @@ def fingerprint(script, options):
     return json.loads(done.stdout)["fingerprint"]
 
 
-@unittest.skipUnless(shutil.which("emcc"), "emscripten is missing; make playground installs it")
-class PlaygroundTest(PageCase):
-    def open(self, fragment="", width=1280, height=900):
-        self.browser.ask("POST", "/url", {"url": "about:blank"})  # another fragment loads nothing
-        super().open(PAGE + fragment, width, height)
-        return self.wait_for_run(1)
-
-    def tearDown(self):
-        self.assertEqual([], self.browser.complaints())
-        self.browser.run("localStorage.clear()")
-
-    def wait_for_run(self, number):
-        self.browser.wait("document.querySelector('.result').dataset.runs >= %d" % number, 60)
-        return self.browser
-
+class PlaygroundTest(PlaygroundCase):
     def test_a_run_with_faults_has_no_allowed_area(self):
         self.open()
         self.browser.wait("document.querySelector('rect.allowed')")
@@ -64,33 +47,6 @@ class PlaygroundTest(PageCase):
             ".map(selector => page.querySelector(selector).getBoundingClientRect().top)")
         self.assertLess(sampled, caption)
         self.assertLess(caption, true)
-
-    def in_result(self, script, *arguments):
-        return self.browser.run("const page = document.querySelector('.result iframe').contentDocument;"
-                                + script, *arguments)
-
-    def options(self):
-        return self.browser.run("return document.querySelector('.options').value")
-
-    def shown_fingerprint(self):
-        return self.in_result(
-            "return JSON.parse(page.getElementById('data').textContent).run.fingerprint")
-
-    def drag(self, *points):
-        """Presses the mouse at the first point of the drawing, and moves it to the others. Points are
-        nodes, or parts of the drawing's width and height."""
-        places = [self.in_result("""
-            const at = arguments[0], frame = document.querySelector('.result iframe');
-            const drawing = page.querySelector('.cluster'), o = frame.getBoundingClientRect();
-            const node = [...drawing.querySelectorAll('.node')].find(n =>
-              n.querySelector('title').textContent === at);
-            const b = (node?.querySelector('.disc') || drawing).getBoundingClientRect();
-            const [x, y] = node ? [0.5, 0.5] : at;
-            return [o.x + b.x + x * b.width, o.y + b.y + y * b.height];""", point) for point in points]
-        moves = [{"type": "pointerMove", "duration": 20, "x": int(x), "y": int(y)} for x, y in places]
-        self.browser.ask("POST", "/actions", {"actions": [{"type": "pointer", "id": "mouse", "actions":
-            moves[:1] + [{"type": "pointerDown", "button": 0}] + moves[1:]
-            + [{"type": "pointerUp", "button": 0}]}]})
 
     def tab_to(self, selector):
         """Presses Tab until an element has the focus, here or in the result."""
@@ -192,16 +148,6 @@ class PlaygroundTest(PageCase):
         self.wait_for_run(6)
         self.assertRegex(self.options(), r"--nemesis partition --faults pause:n1@[\d.]+-[\d.]+$")
 
-    def test_what_one_types_is_kept_until_a_link_brings_another_script(self):
-        b = self.open("#step-1")
-        b.click(".cm-line:first-child")
-        b.keys("end", *" -- mine")
-        b.wait("localStorage.hearsay")
-        self.open("#3e")
-        self.assertNotIn("-- mine", self.text(".cm-content"))
-        self.open()
-        self.assertIn("-- mine", self.text(".cm-content"))
-
     def test_a_run_is_copied_as_a_command(self):
         b = self.open("#3c")
         copy = "Object.defineProperty(navigator, 'clipboard', {value: {writeText: t => window.said = t}})"
@@ -291,7 +237,7 @@ class PlaygroundTest(PageCase):
 
     def test_a_link_that_cannot_be_read_says_so(self):
         b = self.open("#step-1")
-        self.set(".options", "-w echo --time-limit 1")
+        self.set_options("-w echo --time-limit 1")
         b.wait("location.hash.startsWith('#~2.')")
         link = b.run("return location.hash")
         changed = link[:-5] + ("A" if link[-5] != "A" else "B") + link[-4:]
@@ -301,18 +247,18 @@ class PlaygroundTest(PageCase):
             b = self.open(fragment)
             self.assertIn(why, self.text(".bad-link"))
             self.assertEqual(fragment, b.run("return location.hash"))
-        self.set(".options", "--time-limit 1")
+        self.set_options("--time-limit 1")
         b.wait("document.querySelector('.bad-link').hidden")
 
     def test_a_run_can_be_stopped(self):
         b = self.open("#step-1")
         for options in ("--time-limit 6", "--time-limit 5000 --rate 1000"):
-            self.set(".options", options)
+            self.set_options(options)
         b.wait("(p => p > 0 && p < 0.1)(document.querySelector('progress').value)")  # the second one
         self.assertEqual("Stop", self.text(".run"))
         b.click(".run")
         self.assertEqual("Run", self.text(".run"))
-        self.set(".options", "--time-limit 5")
+        self.set_options("--time-limit 5")
         self.wait_for_run(2)
 
     def test_nothing_is_wider_than_a_telephone(self):
