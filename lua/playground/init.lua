@@ -29,9 +29,10 @@ commands.names = { "test" }
 
 -- Returns why the run ended early, or the first error in the script, as the terminal says it.
 local function complaint_of(run)
-  local notes = verdicts.notes(verdicts.of(run))
-  return lists.find(notes, function(note) return note:find("mine%.lua:%d") end)
-    or finding.fatal(run.findings) and notes[1]
+  local verdict = verdicts.of(run)
+  local sentences = lists.append({ verdict.headline }, verdicts.notes(verdict))
+  return lists.find(sentences, function(sentence) return sentence:find("mine%.lua:%d+: ") end)
+    or finding.fatal(run.findings) and verdict.headline
 end
 
 -- Prints the part of the load that is done, each second of virtual time.

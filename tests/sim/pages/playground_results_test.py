@@ -83,7 +83,7 @@ class ResultsTest(PlaygroundCase):
         self.open("#3e")
         self.replace("spread", "spraed", "spread:add")
         self.wait_for_current()
-        self.assertRegex(self.text(".happened .problem"), r"^\D.*mine\.lua:\d+: .*spraed")
+        self.assertRegex(self.text(".happened .problem"), r"^mine\.lua:\d+: .*spraed")
         self.assertNotIn("undefined", self.text(".toy"))
         self.assertEqual("no", self.all(".scores p", "e.className")[0])
 
