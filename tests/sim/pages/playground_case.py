@@ -22,13 +22,13 @@ class PlaygroundCase(PageCase):
         self.browser.run("localStorage.clear()")
 
     def wait_for_run(self, number):
-        self.browser.wait("document.querySelector('.result').dataset.runs >= %d" % number, 60)
+        self.browser.wait("document.querySelector('.result').dataset.runs >= %d" % number)
         return self.browser
 
     def wait_for_current(self):
         """Waits until the figures and the page belong to the texts."""
         self.browser.wait("document.querySelector('.result iframe') && !document.querySelector("
-                          "'.scores.old, .result.old')", 60)
+                          "'.scores.old, .result.old')")
 
     def reload(self):
         self.browser.ask("POST", "/refresh", {})
