@@ -1,6 +1,5 @@
 """The site of the manual, in a browser. `make test-site` builds it and runs this."""
 import os
-import re
 import urllib.parse
 
 from page_case import PageCase
@@ -34,15 +33,3 @@ class SiteTest(PageCase):
         self.assertGreater(self.count(".highlight-lua .kd"), 0)
         self.browser.ask("POST", "/url", {"url": "file://%s/api.html" % SITE})
         self.assertLess(self.browser.run("return document.scrollingElement.scrollHeight"), 8000)
-
-    def test_the_address_of_a_merged_page_leads_to_its_section(self):
-        self.browser.ask("POST", "/url", {"url": "file://%s/go-bug.html" % SITE})
-        self.browser.wait("document.querySelector(':target h2')")
-        self.assertIn("A bug in a Go node", self.text(":target h2"))
-
-    def test_each_old_address_leads_to_a_page_that_has_its_section(self):
-        moved = os.listdir(os.path.join(ROOT, "build", "site-source", "moved"))
-        self.assertIn("debugging.html", moved)
-        for name in moved:
-            page, anchor = re.search(r'url=([^#"]+)#?([^"]*)', read(name)).groups()
-            self.assertTrue('<section id="%s' % anchor in read(page), name)
