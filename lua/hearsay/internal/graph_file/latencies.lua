@@ -5,7 +5,7 @@ local lists = require "hearsay.internal.lists"
 local refuse = require "hearsay.internal.graph_file.refuse"
 local sorted = require "hearsay.sorted"
 
-local MAX_MS = 1000000
+local MAX_MS, POINT = 1000000, ("."):byte()
 local UNITS, KINDS = {}, {} -- the milliseconds in each unit, and what each word of a name means
 for kind, words in pairs({
   [1000] = "s sec secs second seconds", [1] = "ms msec msecs millis millisecond milliseconds",
@@ -109,11 +109,13 @@ function Latencies:add(from, to, place, text, field)
     return
   end
   local number, unit = tonumber(text), nil
-  if not number then
-    number, unit = Latencies.number(text)
+  if not number or text:byte(-4) == POINT then -- most numbers skip the patterns, for speed
+    if not number then
+      number, unit = Latencies.number(text)
+    end
     self.has_commas = self.has_commas or text:find(",") ~= nil
+    self.dotted = self.dotted or text:find("^[1-9]%d?%d?[,.]%d%d%d%f[^%deE]") and place
   end
-  self.dotted = self.dotted or text:find("^[1-9]%d?%d?[,.]%d%d%d%f[^%deE]") and place
   local ms = (number or -1) * (unit or field.unit or 1.0) / (field.is_round_trip and 2 or 1)
   if ms < 0 or ms > MAX_MS then
     refuse(place, 'expected a latency from 0 to 1,000,000 ms in %s, got "%s"', field.title, text)
