@@ -1,10 +1,14 @@
 #include "sim/bind/modules.h"
 
-static const luaL_Reg modules[] = {
-  {"hearsay.editor", bind_editor},   {"hearsay.images", bind_images},
-  {"hearsay.inputs", bind_inputs},   {"hearsay.journal", bind_journal},
-  {"hearsay.machine", bind_machine}, {"hearsay.tracer", bind_tracer},
-  {"hearsay.world", bind_world},     {NULL, NULL}};
+static const luaL_Reg modules[] = {{"hearsay.editor", bind_editor},
+                                   {"hearsay.edn", bind_edn},
+                                   {"hearsay.images", bind_images},
+                                   {"hearsay.inputs", bind_inputs},
+                                   {"hearsay.journal", bind_journal},
+                                   {"hearsay.machine", bind_machine},
+                                   {"hearsay.tracer", bind_tracer},
+                                   {"hearsay.world", bind_world},
+                                   {NULL, NULL}};
 
 void bind_all_modules(lua_State *L)
 {

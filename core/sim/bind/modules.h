@@ -6,6 +6,7 @@
 
 /* Module openers, as require calls them. */
 int bind_editor(lua_State *L);  /* hearsay.editor: a line from a terminal, for the console */
+int bind_edn(lua_State *L);     /* hearsay.edn: reads the histories of Jepsen */
 int bind_images(lua_State *L);  /* hearsay.images: temporary files that all threads share */
 int bind_inputs(lua_State *L);  /* hearsay.inputs: the files that runs have read */
 int bind_journal(lua_State *L); /* hearsay.journal: the messages of a run, for its page */

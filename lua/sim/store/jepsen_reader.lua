@@ -12,8 +12,9 @@ local workloads = require "sim.workloads"
 
 local jepsen_reader = {}
 
-local TYPES = { "invoke", "ok", "fail", "info" }
+local IS_TYPE = { invoke = true, ok = true, fail = true, info = true }
 local NAMED = 1000000000 -- named processes get numbers above this offset
+local QUOTED = 40 -- the most characters of a name that an error shows
 local LATEST_NS = 1 << 62
 
 --- An operation whose `value` and `result` are still in Jepsen's form.
@@ -25,6 +26,12 @@ local LATEST_NS = 1 << 62
 ---@param cause string
 local function refuse(line, cause)
   failure.raise(("line %d: %s"):format(line, format.clean(cause)))
+end
+
+---@param name integer|string the name of a process or an operation
+---@return string
+local function quoted(name)
+  return format.cut(tostring(name), QUOTED)
 end
 
 ---@param v any
@@ -58,13 +65,13 @@ local function process_of(entry, line)
   if type(entry) ~= "table" or is_list(entry) or value.is_wide(entry) then
     refuse(line, "expected an operation such as {:type :invoke, :f :read, :process 0}, got "
       .. format.short(entry))
-  elseif not lists.contains(TYPES, entry.type) then
+  elseif not IS_TYPE[entry.type] then
     refuse(line, (":type is %s; expected :invoke, :ok, :fail or :info"):format(
       entry.type == nil and "missing" or format.short(entry.type)))
-  elseif not value.is_null(entry.time) and not (math.type(entry.time) == "integer"
-    and entry.time < LATEST_NS) then
+  elseif not (math.type(entry.time) == "integer" and entry.time < LATEST_NS)
+    and not value.is_null(entry.time) then
     refuse(line, (":time is %s; expected nanoseconds"):format(format.short(entry.time)))
-  elseif not value.is_null(entry.f) and type(entry.f) ~= "string" then
+  elseif type(entry.f) ~= "string" and not value.is_null(entry.f) then
     refuse(line, (":f is %s; expected a keyword"):format(format.short(entry.f)))
   end
   local process = value.is_null(entry.process) and 0 or entry.process
@@ -132,7 +139,7 @@ function jepsen_reader.read(text)
       or not has_times and line * 1000 or 0)
     if entry.type == "invoke" and op then
       refuse(line, ("process %s begins an operation, but its operation from line %d has not ended")
-        :format(process, op.line))
+        :format(quoted(process), op.line))
     elseif entry.type == "invoke" then
       numbers[process] = numbers[process] or type(process) == "string" and NAMED + events or process
       open[process] = { process = numbers[process], worker = numbers[process], line = line,
@@ -141,10 +148,10 @@ function jepsen_reader.read(text)
         final = entry["final?"] == true or nil, invoke_us = time_us, invoke_index = events }
       history[#history + 1] = open[process]
     elseif not op then
-      refuse(line, ("process %s ends an operation that it has not begun"):format(process))
+      refuse(line, ("process %s ends an operation that it has not begun"):format(quoted(process)))
     elseif type(entry.f) == "string" and entry.f ~= op.f then
-      refuse(line, ("process %s ends a %s, but began a %s in line %d"):format(process, entry.f,
-        op.f, op.line))
+      refuse(line, ("process %s ends a %s, but began a %s in line %d"):format(quoted(process),
+        quoted(entry.f), quoted(op.f), op.line))
     else
       open[process], op.complete_us, op.complete_index = nil, time_us, events
       op.outcome, op.result = entry.type, entry.result == true or entry.value

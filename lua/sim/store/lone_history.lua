@@ -82,8 +82,9 @@ local function infer(history)
       return found
     end
   end
+  local names = format.list(sorted.keys(kinds), 8, function(f) return format.cut(f, 40) end)
   return failure.raise(("cannot tell the workload from its operations (%s); name it with -w")
-    :format(format.clean(format.list(sorted.keys(kinds), 8, tostring)))) --[[@as string]]
+    :format(format.clean(names))) --[[@as string]]
 end
 
 ---@param text string

@@ -157,6 +157,20 @@ describe("./sim check", function()
         "0 write 4 | ok 4", "3 read nil | ok 3")).out)
   end)
 
+  it("quotes only the beginning of a long word in an error", function()
+    local long = ("x"):rep(100000)
+    for _, case in ipairs({
+      { "{:time 1LONG}" }, { "LONG" }, { "{:type :LONG}" }, { "{:type :ok :process :LONG}" },
+      { "{:type :invoke :process :LONG} {:type :invoke :process :LONG}" },
+      { "{:type :invoke :f :LONG} {:type :ok :f :LONG2}" }, { "{:type :invoke :f :LONG}" },
+      { "{:type :invoke :f :LONG}", "-w echo" }, { "{:type :invoke :f :txn :value [[:w LONG]]}" },
+    }) do
+      local ran = check(case[1]:gsub("LONG", long), case[2])
+      assert.equal(255, ran.status, case[1])
+      assert.is_true(#ran.err < 400, case[1])
+    end
+  end)
+
   it("names the line and the cause of a damage", function()
     local write = "{:type :invoke :f :write :value 1}\n"
     for text, cause in pairs({
@@ -167,6 +181,7 @@ describe("./sim check", function()
       [write .. "{:time 12x}"] = "line 2: 12x is not a number",
       [write .. "\xff"] = "line 2: it is not UTF-8",
       [write .. ("["):rep(500)] = "line 2: values are nested more than 100 deep",
+      [write .. ("{"):rep(60) .. '"a"' .. (" 1}"):rep(60)] = "line 2: keys are nested more than 8",
       [write .. "7"] = "line 2: expected an operation",
       [write .. "{:type :done}"] = 'line 2: :type is "done"',
       [write .. write] = "line 2: process 0 begins an operation, but its operation from line 1 "
