@@ -160,6 +160,23 @@ local function misnamed_key(ops)
   return lists.find(sorted.keys(names), function(name) return looks_like_key(ops, name) end)
 end
 
+-- Judges one key, and returns the same as register_search.run. The sharp search comes first: an
+-- order that also explains the observations is an order, so a correct key needs no other search.
+-- If only the sharp search fails, the fourth result is its obstacle.
+local function search_key(ops, budget)
+  local contradiction
+  if lists.find(ops, register_search.observation) then
+    local verdict, configurations, obstacle = register_search.run(ops,
+      budget // SHARP_SHARE + #ops, true)
+    if verdict == true then
+      return true, configurations
+    end
+    contradiction = obstacle
+  end
+  local verdict, configurations, obstacle = register_search.run(ops, budget)
+  return verdict, configurations, obstacle, verdict and contradiction
+end
+
 --- Judges a history.
 -- @tparam {operation,...} history "read" {key}, whose result is a value; "write" {key, value};
 --   "cas" {key, from, to}. Keys and values are any JSON values. A key begins as null
@@ -175,6 +192,11 @@ end
 --     and the operation that wrote each; `open`, changes that were under way or had an unknown
 --     outcome; and, if it is that simple, the change that wrote the expected value (given-by) and a
 --     later one (overwritten-by); `witness`, see sim.checkers.register_witness
+--   - contradiction-count: keys that are no failures, but that no order explains once it must also
+--     fit what failed operations and reads of null have seen. Knossos ignores these, so they change
+--     no verdict
+--   - contradictions describes up to eight of those keys, as worst-failures does. For an
+--     observation, `expected` is "null", or `unless` is the value that a cas did not find
 --   - null-read-count: reads of null after a change of the key was acknowledged; null-read, the
 --     first of them. Knossos accepts them
 --   - unknown-field: the operations without a key do not fit one register, and this field of
@@ -183,7 +205,7 @@ function linearizable.check(history, options)
   local budget = options and options.search_budget or linearizable.budget
   local by_key, keys = split(history)
   local results, failures, given_up = {}, value.array({}), value.array({})
-  local worst = value.array({})
+  local worst, contradictions, contradiction_count = value.array({}), value.array({}), 0
   local null_count, null_read, unknown_field = 0, nil, nil
   for _, key in ipairs(keys) do
     local ops = by_key[key]
@@ -192,7 +214,13 @@ function linearizable.check(history, options)
     if is_keyless then -- a workload with one register; the lists below cannot hold nil
       name = json.null
     end
-    local verdict, configurations, obstacle = register_search.run(ops, budget)
+    local verdict, configurations, obstacle, contradiction = search_key(ops, budget)
+    if contradiction then
+      contradiction_count = contradiction_count + 1
+      if #contradictions < DETAILED then
+        table.insert(contradictions, describe_obstacle(ops, contradiction, true))
+      end
+    end
     if verdict == false and is_keyless then
       unknown_field = misnamed_key(ops)
     end
@@ -218,32 +246,12 @@ function linearizable.check(history, options)
     failures = failures,
     ["given-up"] = given_up,
     ["worst-failures"] = worst,
+    ["contradiction-count"] = contradiction_count,
+    contradictions = contradictions,
     ["null-read-count"] = null_count,
     ["null-read"] = null_read,
     ["unknown-field"] = unknown_field,
   }
-end
-
---- Judges the keys that linearizable.check has accepted once more, with what failed operations and
--- reads of null have seen. Knossos ignores these.
--- @tparam {operation,...} history
--- @tparam table result of linearizable.check
--- @treturn table for each key that no order explains then, its case as in worst-failures. For an
---   observation, `expected` is "null", or `unless` is the value that a cas did not find
-function linearizable.contradictions(history, result)
-  local by_key, keys = split(history)
-  local cases = {}
-  for _, key in ipairs(keys) do
-    local ops = by_key[key]
-    if result.results[key]["valid?"] and lists.filter(ops, register_search.observation)[1] then
-      local verdict, _, obstacle = register_search.run(ops,
-        result["search-budget"] // SHARP_SHARE + #ops, true)
-      if verdict == false then
-        cases[#cases + 1] = describe_obstacle(ops, obstacle, true)
-      end
-    end
-  end
-  return cases
 end
 
 return linearizable

@@ -34,6 +34,8 @@ local patience = require "sim.checkers.patience"
 local sorted = require "hearsay.sorted"
 local value = require "sim.base.value"
 
+local byte, sub = string.byte, string.sub
+
 local register_search = {}
 
 local CHOICES = 256 -- sets of open changes with which a proof may begin
@@ -47,11 +49,11 @@ register_search.windows = { 16, 64, 256 }
 
 -- A set of small integers is a text of 0 and 1, so that it can be a key.
 local function has(set, i)
-  return set:byte(i) == 49
+  return byte(set, i) == 49
 end
 
 local function with(set, i, digit)
-  return set:sub(1, i - 1) .. digit .. set:sub(i + 1)
+  return sub(set, 1, i - 1) .. digit .. sub(set, i + 1)
 end
 
 --- What a failed operation or a read of null has seen: `to`, the text of the register's value, or
@@ -76,23 +78,20 @@ end
 -- taken effect. Returns nil for an operation that proves nothing, such as a read of null: Knossos
 -- lets null match any value.
 local function new_entry(op, is_sharp)
-  local args, entry = op.value, { op = op, set = op.outcome == "ok" and "done" or "used" }
   local seen = is_sharp and register_search.observation(op)
   if seen then
-    return { op = op, set = "seen", to = seen.to, unless = seen.unless }
+    return { op = op, set = "seen", slot = 0, to = seen.to, unless = seen.unless }
   elseif op.outcome == "fail"
     or op.f == "read" and (op.outcome ~= "ok" or value.is_null(op.result)) then
     return nil
   elseif op.f == "read" then
-    entry.from, entry.set = value.text(op.result), "seen"
-    entry.to = entry.from
-  elseif op.f == "write" then
-    entry.to = value.text(args.value)
-  else
-    entry.from, entry.to = value.text(args.from), value.text(args.to)
+    local shown = value.text(op.result)
+    return { op = op, set = "seen", slot = 0, from = shown, to = shown }
   end
-  entry.effect = (entry.from or "") .. "\n" .. entry.to
-  return entry
+  local from = op.f == "cas" and value.text(op.value.from) or nil
+  local to = value.text(op.value[from and "to" or "value"])
+  return { op = op, set = op.outcome == "ok" and "done" or "used", slot = 0, from = from, to = to,
+    effect = (from or "") .. "\n" .. to }
 end
 
 -- Marks the changes of unknown outcome whose values nothing needs, and gives them one effect. A
@@ -120,11 +119,41 @@ local function merge_unexpected(steps, unknown)
   return has_refusal
 end
 
+-- Groups the changes of unknown outcome by their effect, and gives those of a group adjacent slots.
+-- So a search finds the first unused change of an effect without looking at the used ones.
+local function group_by_effect(unknown)
+  local groups, by_effect, slot = {}, {}, 0
+  for _, entry in ipairs(unknown) do
+    if not by_effect[entry.effect] then
+      by_effect[entry.effect] = {}
+      table.insert(groups, by_effect[entry.effect])
+    end
+    table.insert(by_effect[entry.effect], entry)
+  end
+  for _, group in ipairs(groups) do
+    for _, entry in ipairs(group) do
+      slot = slot + 1
+      entry.slot = slot
+    end
+  end
+  return groups
+end
+
+-- Adds an entry to the open ones, which are in the order of their ends.
+local function add_open(open, entry)
+  local at = #open
+  while at > 0 and open[at].op.complete_index > entry.op.complete_index do
+    open[at + 1], at = open[at], at - 1
+  end
+  open[at + 1] = entry
+end
+
 -- Turns a history into a problem:
 --
 --   steps     one for each end of an acknowledged operation: the list of the open ones, in the
 --             order of their ends. So the first one is the one that ends
 --   unknown   the operations with unknown outcomes; each may take effect from the step `since` on
+--   groups    the same operations, in one list for each effect
 --   has_refusal  whether a failed cas counts
 --   values    every value that the register may have
 --   none, unused  the sets without any operation
@@ -144,22 +173,22 @@ local function new_problem(ops, is_sharp)
     local entry = entries[index]
     if entry.set == "used" then
       unknown[#unknown + 1] = entry
-      entry.slot, entry.since = #unknown, #steps + 1
+      entry.since = #steps + 1
     elseif index == entry.op.invoke_index then
       entry.slot = 1
       while is_taken[entry.slot] do
         entry.slot = entry.slot + 1
       end
       is_taken[entry.slot], slots = true, math.max(slots, entry.slot)
-      open[#open + 1] = entry
+      add_open(open, entry)
     else
-      table.sort(open, function(a, b) return a.op.complete_index < b.op.complete_index end)
       steps[#steps + 1] = { table.unpack(open) }
       is_taken[table.remove(open, 1).slot] = nil
     end
   end
-  return { steps = steps, unknown = unknown, values = sorted.keys(values),
-    has_refusal = merge_unexpected(steps, unknown),
+  local has_refusal = merge_unexpected(steps, unknown)
+  return { steps = steps, unknown = unknown, groups = group_by_effect(unknown),
+    values = sorted.keys(values), has_refusal = has_refusal,
     none = ("0"):rep(slots), unused = ("0"):rep(#unknown) }
 end
 
@@ -187,7 +216,10 @@ function Search:is_new(c)
   local visited = self.visited[c.k] or {}
   self.visited[c.k] = visited
   local key = c.done .. c.state
-  visited[key] = visited[key] or {}
+  if not visited[key] then
+    visited[key] = { c.seen .. c.used }
+    return true
+  end
   local better = "^" .. c.seen:gsub("0", ".") .. c.used:gsub("1", ".")
   self.comparisons = self.comparisons + #visited[key]
   for _, sets in ipairs(visited[key]) do
@@ -209,43 +241,91 @@ local function may_need_any_change(problem, step, c)
   return false
 end
 
--- Lists the operations that may take effect next, the most promising last: first those with unknown
--- outcomes, then open ones from the latest end to the earliest. It lists each effect only once.
+-- Returns the first change of a group, see group_by_effect, that may take effect next.
+local function first_unused(problem, group, c)
+  local first = group[1]
+  if first.from and first.from ~= c.state or first.to == c.state and not first.is_unexpected
+    or first.is_unexpected and not may_need_any_change(problem, problem.steps[c.k], c) then
+    return nil
+  end
+  for slot = c.used:find("0", first.slot, true) or #c.used + 1, group[#group].slot do
+    local entry = group[slot - first.slot + 1]
+    if entry.since > c.k then
+      return nil
+    elseif entry.to ~= c.state and not has(c.used, slot) then
+      return entry
+    end
+  end
+  return nil
+end
+
+local function begins_earlier(a, b)
+  return a.op.invoke_index < b.op.invoke_index
+end
+
+-- Lists the operations that may take effect next: open ones in the order of their ends, then those
+-- with unknown outcomes in the order of their beginnings. It lists each effect only once.
 local function options(problem, c)
-  local step, likely, others, offered = problem.steps[c.k], {}, {}, {}
-  local function offer(entry)
-    if not offered[entry.effect] and not has(c[entry.set], entry.slot)
-      and (not entry.from or entry.from == c.state) then
-      offered[entry.effect] = true
-      table.insert(step[1].set == "seen" and fits(step[1], entry.to) and likely or others, 1, entry)
+  local step, listed, is_listed = problem.steps[c.k], {}, {}
+  for i = 1, #step do
+    local entry = step[i]
+    if entry.set == "done" and (not entry.from or entry.from == c.state)
+      and not is_listed[entry.effect] and not has(c.done, entry.slot) then
+      listed[#listed + 1], is_listed[entry.effect] = entry, true
     end
   end
-  for _, entry in ipairs(step) do
-    if entry.set == "done" then
-      offer(entry)
+  local unknown = {}
+  for _, group in ipairs(problem.groups) do
+    if group[1].since > c.k then -- the later groups begin later still
+      break
+    elseif not is_listed[group[1].effect] then
+      unknown[#unknown + 1] = first_unused(problem, group, c)
     end
   end
-  for _, entry in ipairs(problem.unknown) do
-    if entry.since <= c.k and entry.to ~= c.state
-      and (not entry.is_unexpected or may_need_any_change(problem, step, c)) then
-      offer(entry)
-    end
-  end
-  return table.move(likely, 1, #likely, #others + 1, others)
+  table.sort(unknown, begins_earlier)
+  return table.move(unknown, 1, #unknown, #listed + 1, listed)
 end
 
 -- Lets the open reads of the register's value take effect. Returns whether the operation that ends
 -- has taken effect, and then removes it from the configuration.
 local function pass(step, c)
-  for _, entry in ipairs(step) do
+  for i = 1, #step do
+    local entry = step[i]
     if entry.set == "seen" and fits(entry, c.state) and not has(c.seen, entry.slot) then
       c.seen = with(c.seen, entry.slot, "1")
     end
   end
   local ending = step[1]
-  local has_passed = has(c[ending.set], ending.slot)
+  if not has(c[ending.set], ending.slot) then
+    return false
+  end
   c[ending.set] = with(c[ending.set], ending.slot, "0")
-  return has_passed
+  return true
+end
+
+-- Pushes the configuration in which an operation has taken effect after `c`.
+function Search:push(c, entry)
+  local after = { k = c.k, state = entry.to, done = c.done, seen = c.seen, used = c.used,
+    setter = entry.to == c.state and c.setter or entry.op }
+  after[entry.set] = with(c[entry.set], entry.slot, "1")
+  self.stack[#self.stack + 1] = after
+end
+
+-- Pushes the configurations that may follow `c`, the most promising last. Changes that explain the
+-- read that ends are more promising than all others, and otherwise the earlier option is.
+function Search:push_successors(c)
+  local listed, ending = options(self.problem, c), self.problem.steps[c.k][1]
+  local ends_read = ending.set == "seen"
+  for i = #listed, 1, -1 do
+    if not (ends_read and fits(ending, listed[i].to)) then
+      self:push(c, listed[i])
+    end
+  end
+  for i = #listed, 1, -1 do
+    if ends_read and fits(ending, listed[i].to) then
+      self:push(c, listed[i])
+    end
+  end
 end
 
 -- Passes all steps that need no choice, and pushes the configurations that may follow. Returns true
@@ -264,12 +344,7 @@ function Search:visit(c)
     if c.k == self.furthest then -- one for each value that the register can have there
       self.reached[c.state] = self.reached[c.state] or c
     end
-    for _, entry in ipairs(options(self.problem, c)) do
-      local after = { k = c.k, state = entry.to, done = c.done, seen = c.seen, used = c.used,
-        setter = entry.to == c.state and c.setter or entry.op }
-      after[entry.set] = with(c[entry.set], entry.slot, "1")
-      table.insert(self.stack, after)
-    end
+    self:push_successors(c)
   end
 end
 

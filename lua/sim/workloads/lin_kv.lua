@@ -272,10 +272,10 @@ local function claim_of(case)
 end
 
 function lin_kv.defects(result, proof)
-  local cases = require("sim.checkers.linearizable").contradictions(proof.run.history, result)
+  local cases, count = result.contradictions, result["contradiction-count"]
   if cases[1] then
     proof:defect("observations", claim_of(cases[1])
-      .. (cases[2] and (" (%s in all)"):format(format.count(#cases, "wrong key")) or ""))
+      .. (cases[2] and (" (%s in all)"):format(format.count(count, "wrong key")) or ""))
     for i = 1, math.min(EXAMPLES, #cases) do
       explain_key(cases[i], proof)
     end

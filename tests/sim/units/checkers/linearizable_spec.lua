@@ -69,6 +69,7 @@ describe("linearizability", function()
       results = { ["0"] = { ["valid?"] = true, ["op-count"] = 4, configurations = 2 } },
       failures = value.array({}), ["given-up"] = value.array({}),
       ["worst-failures"] = value.array({}), ["null-read-count"] = 0,
+      contradictions = value.array({}), ["contradiction-count"] = 0,
     }, check("w1 10-11 r1 20-21 c1>2 30-31 r2 40-41"))
   end)
 
@@ -78,6 +79,25 @@ describe("linearizability", function()
     h:did(30, "n2", "write", { key = 0, value = 3 })
     h:did(40, "n2", "read", { key = 0 }, 2)
     assert.is_true(linearizable.check(h.ops)["valid?"])
+  end)
+
+  it("is found in one search if it also explains the reads of null", function()
+    local search = spy.on(require "sim.checkers.register_search", "run")
+    finally(function() search:revert() end)
+    local result = check("r 10-11 w1 20-21 r1 30-31")
+    assert.same({ true, 0 }, { result["valid?"], result["contradiction-count"] })
+    assert.spy(search).called(1)
+  end)
+
+  it("counts all keys with a contradiction, and describes the first eight", function()
+    local h = history.new()
+    for key = 1, 10 do
+      h:did(20 * key, "n1", "write", { key = key, value = 1 })
+      h:did(20 * key + 10, "n1", "read", { key = key }, require("hearsay.json").null)
+    end
+    local result = linearizable.check(h.ops)
+    assert.same({ true, 10, 8 },
+      { result["valid?"], result["contradiction-count"], #result.contradictions })
   end)
 
   it("counts reads of null as odd when the key has a value", function()

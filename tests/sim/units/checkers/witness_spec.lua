@@ -48,11 +48,11 @@ describe("the witness of a register", function()
       local ops, op = draw(seed, function(of) return of.f ~= "write" and of.outcome == "ok" end)
       op.outcome, op.result = "fail", nil
       op.error = { name = op.f == "cas" and "precondition_failed" or "key_does_not_exist" }
-      local case = linearizable.contradictions(ops, linearizable.check(ops))[1]
+      local case = linearizable.check(ops).contradictions[1]
       if case then
         local alone = witness_of(ops, case)
         local result = linearizable.check(alone)
-        assert.is_truthy(result.failures[1] or linearizable.contradictions(alone, result)[1], seed)
+        assert.is_truthy(result.failures[1] or result.contradictions[1], seed)
         count = count + 1
       end
     end

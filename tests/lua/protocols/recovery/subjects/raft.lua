@@ -109,8 +109,7 @@ end
 
 local function check(cluster)
   local result = linearizable.check(cluster.history)
-  local case = result["worst-failures"][1]
-    or linearizable.contradictions(cluster.history, result)[1]
+  local case = result["worst-failures"][1] or result.contradictions[1]
   if case then
     return ("key %s is not linearizable: %s"):format(case.key, json.encode(case.op, true))
   elseif result["valid?"] ~= true then
