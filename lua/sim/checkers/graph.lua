@@ -18,17 +18,21 @@ end
 --- Adds a vertex, unless it is there.
 function Graph:vertex(vertex)
   if not self.targets[vertex] then
-    table.insert(self.vertices, vertex)
-    self.targets[vertex], self.labels[vertex] = {}, {}
+    self.vertices[#self.vertices + 1] = vertex
+    -- The nils make room for the first edges. Growing the lists would cost more than all else.
+    self.targets[vertex], self.labels[vertex] = { nil, nil, nil, nil }, { nil, nil, nil, nil }
   end
 end
 
 --- Adds an edge and its vertices. Two vertices may have several edges between them.
 function Graph:edge(from, to, label)
-  self:vertex(from)
-  self:vertex(to)
-  table.insert(self.targets[from], to)
-  table.insert(self.labels[from], label)
+  if not (self.targets[from] and self.targets[to]) then
+    self:vertex(from)
+    self:vertex(to)
+  end
+  local targets = self.targets[from]
+  local at = #targets + 1
+  targets[at], self.labels[from][at] = to, label
 end
 
 --- Finds the strongly connected components, with Tarjan's algorithm ("Depth-first search and linear
@@ -40,44 +44,51 @@ end
 --   If no path joins two vertices, the one that was added later usually has the lower rank
 function Graph:components(allowed)
   local components, ranks, rank = {}, {}, 0
-  local order, lowest, next_edge, visited = {}, {}, {}, 0
+  local order, visited = {}, 0 -- by vertex: when the search found it
   local stack, path = {}, {}
+  local lowest, next_edge = {}, {} -- by the depth of a vertex in `path`
 
   local function pop_component(root)
-    local component = {}
     rank = rank + 1
-    repeat
-      local vertex = table.remove(stack)
-      component[#component + 1], ranks[vertex] = vertex, rank
-    until vertex == root
-    table.sort(component)
-    components[#components + 1] = component[2] and component
+    local from = #stack
+    while stack[from] ~= root do
+      from = from - 1
+    end
+    if from < #stack then
+      local component = table.move(stack, from, #stack, 1, {})
+      table.sort(component)
+      components[#components + 1] = component
+    end
+    for i = #stack, from, -1 do
+      ranks[stack[i]], stack[i] = rank, nil
+    end
+  end
+
+  local function enter(vertex, depth)
+    visited = visited + 1
+    order[vertex], stack[#stack + 1] = visited, vertex
+    path[depth], lowest[depth], next_edge[depth] = vertex, visited, 1
+    return depth
   end
 
   for i = #self.vertices, 1, -1 do
-    path[1] = not order[self.vertices[i]] and self.vertices[i] or nil
-    while path[1] do
-      local at = path[#path]
-      if not order[at] then
-        visited = visited + 1
-        order[at], lowest[at], next_edge[at] = visited, visited, 1
-        stack[#stack + 1] = at
-      end
-      local edge = next_edge[at]
+    local depth = order[self.vertices[i]] and 0 or enter(self.vertices[i], 1)
+    while depth > 0 do
+      local at, edge = path[depth], next_edge[depth]
       local target = self.targets[at][edge]
-      next_edge[at] = edge + 1
+      next_edge[depth] = edge + 1
       if not target then
-        path[#path] = nil
-        if lowest[at] == order[at] then
+        if lowest[depth] == order[at] then
           pop_component(at)
-        else
-          lowest[path[#path]] = math.min(lowest[path[#path]], lowest[at])
+        elseif lowest[depth] < lowest[depth - 1] then
+          lowest[depth - 1] = lowest[depth]
         end
+        depth = depth - 1
       elseif not allowed or allowed[self.labels[at][edge]] then
         if not order[target] then
-          path[#path + 1] = target
-        elseif not ranks[target] then -- it is on the stack
-          lowest[at] = math.min(lowest[at], order[target])
+          depth = enter(target, depth + 1)
+        elseif not ranks[target] and order[target] < lowest[depth] then -- it is on the stack
+          lowest[depth] = order[target]
         end
       end
     end

@@ -127,8 +127,12 @@ end
 --   label} that leads back to where it begins
 function cycles.find(g, seen_by, is_causal)
   local cases, is_implied_at = {}, {} -- by vertex: the names that the cycles around it imply
-  local function search(all, labels)
-    for _, component in ipairs((g:components(labels))) do
+  local components = g:components()
+  if not components[1] then
+    return cases
+  end
+  local function search(all, among)
+    for _, component in ipairs(among) do
       local part, is_implied = g:part(component), {}
       for _, vertex in ipairs(component) do
         for name in pairs(is_implied_at[vertex] or {}) do
@@ -149,11 +153,11 @@ function cycles.find(g, seen_by, is_causal)
     end
   end
 
-  search(classes("", nil), set(WW, WR, RW))
+  search(classes("", nil), seen_by and g:components(set(WW, WR, RW)) or components)
   if seen_by then
     local ordered = classes("-" .. seen_by, ORDER)
     ordered[#ordered + 1] = is_causal and CAUSAL or nil
-    search(ordered)
+    search(ordered, components)
   end
   table.sort(cases, function(a, b)
     if #a.steps ~= #b.steps then

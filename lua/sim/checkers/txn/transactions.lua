@@ -29,12 +29,12 @@ end
 
 --- The number of the version in which a key has a value. Null stands for the initial version.
 function Book:version(key, v)
-  if value.is_null(v) then
-    return self.initial[key]
-  end
   local mark = value.key(v)
   local version = self.versions[key][mark]
   if not version then
+    if value.is_null(v) then
+      return self.initial[key]
+    end
     version = #self.key_of + 1
     self.versions[key][mark], self.key_of[version], self.value_of[version] = version, key, v
   end
@@ -93,7 +93,7 @@ function transactions.collect(history, is_list)
     initial = {}, key_of = {}, value_of = {}, counts = {}, cases = {},
     outcomes = { ok = 0, fail = 0, info = 0 },
     writer = {}, readers = {}, overwritten = {}, successors = {}, previous = {}, reads_of = {},
-    unwritten = {},
+    unwritten = {}, last_shown_by = {},
   }, Book)
   for _, op in ipairs(history) do
     if op.f == "txn" then

@@ -45,9 +45,16 @@ end
 
 -- The versions that a read shows.
 local function shown_by(book, key, v)
-  local shown = {}
-  for i, element in ipairs(value.is_null(v) and {} or book.is_list and v or { v }) do
-    shown[i] = book:version(key, element)
+  if value.is_null(v) then
+    return {}
+  elseif not book.is_list then
+    return { book:version(key, v) }
+  end
+  -- The elements of lists are most of a history, so known integers are looked up without a call.
+  local shown, known, number_type = {}, book.versions[key], math.type
+  for i = 1, #v do
+    local element = v[i]
+    shown[i] = number_type(element) == "integer" and known[element] or book:version(key, element)
   end
   return shown
 end
@@ -63,35 +70,39 @@ local function matches(shown, expected, is_end)
   return does_match
 end
 
--- Checks one read against who wrote what. `done` are the transaction's writes so far.
-local function check_read(book, txn, op, shown, done)
-  local seen, cases = {}, {} -- cases: the first of each anomaly
-  local function note(name, version, writer)
-    cases[name] = cases[name] or { txn = txn, op = op, version = version, writer = writer }
+-- Reports an anomaly of a read. A read counts only once for each anomaly.
+local function note(book, read, name, version, writer)
+  read.noted = read.noted or {}
+  if not read.noted[name] then
+    read.noted[name] = true
+    book:found(name, { txn = read.txn, op = read.op, version = version, writer = writer })
   end
-  for _, version in ipairs(shown) do
+end
+
+-- Checks one read against who wrote what. `done` are the transaction's writes so far.
+local function check_read(book, read, done)
+  local txn, shown, last_shown_by = read.txn, read.shown, book.last_shown_by
+  for i = 1, #shown do
+    local version = shown[i]
     local writer = book.overwritten[version] or book.list[book.writer[version]]
-    if seen[version] then
-      note("duplicate-elements", version)
+    if last_shown_by[version] == read then
+      note(book, read, "duplicate-elements", version)
     end
-    seen[version] = true
+    last_shown_by[version] = read
     if book.aborted[version] then
-      note("G1a", version, book.aborted[version])
+      note(book, read, "G1a", version, book.aborted[version])
     elseif not writer then
       table.insert(book.unwritten, { txn = txn, version = version })
       if book.is_list then
         book:found("unwritten-read", { txn = txn, version = version })
       end
     elseif writer == txn and not done[version] then
-      note("future-read", version)
+      note(book, read, "future-read", version)
     end
   end
   local last = shown[#shown]
   if book.overwritten[last] and book.overwritten[last] ~= txn then
-    note("G1b", last, book.overwritten[last])
-  end
-  for name, case in pairs(cases) do
-    book:found(name, case)
+    note(book, read, "G1b", last, book.overwritten[last])
   end
 end
 
@@ -105,6 +116,7 @@ local function visit(book, txn)
     local known = expected[key]
     if op[1] == "r" then
       local shown = shown_by(book, key, op[3])
+      local read = { txn = txn, op = op, shown = shown }
       local last = shown[#shown] or book.initial[key]
       local is_right = known and matches(shown, known, is_end[key])
       if not known then
@@ -115,19 +127,23 @@ local function visit(book, txn)
           must = is_end[key] and "end with" or "be" })
       end
       if not is_right or #shown > #known then -- otherwise it shows nothing new
-        check_read(book, txn, op, shown, done)
+        check_read(book, read, done)
       end
       if not known or book.is_list and txn.reads[#txn.reads] ~= last then
         txn.reads[#txn.reads + 1] = last
       end
-      add(book.reads_of, key, { txn = txn, op = op, shown = shown })
+      add(book.reads_of, key, read)
       expected[key], is_end[key] = shown, false
     else
       local version = book:version(key, op[3])
       done[version] = true
       is_end[key] = book.is_list and (not known or is_end[key])
-      expected[key] = { table.unpack(book.is_list and known or {}) }
-      table.insert(expected[key], version)
+      if book.is_list and known then
+        expected[key] = { table.unpack(known) }
+        table.insert(expected[key], version)
+      else
+        expected[key] = { version }
+      end
     end
   end
   return found
@@ -140,8 +156,9 @@ local function order_list(book, key, is_read)
     longest = #read.shown > #longest.shown and read or longest
   end
   for _, read in ipairs(reads) do
-    for i, version in ipairs(read.shown) do
-      stray = stray or version ~= longest.shown[i] and read
+    local shown, expected = read.shown, longest.shown
+    for i = 1, #shown do
+      stray = stray or shown[i] ~= expected[i] and read
     end
   end
   if stray then
