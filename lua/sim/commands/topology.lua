@@ -178,19 +178,19 @@ local function of_name(opts)
   local net = opts.network and reading(opts.network, network.build, opts.network, ids)
     or { regions = {}, region_of = {} }
   local built = reading(name, build, name, ids, opts.seed, net.region_of)
-  local why_apart, notes = graph.why_apart(built.neighbours, ids), built.notes
+  local notes = built.notes
   if name:find("%.lua$") then -- the links of other graphs have both directions
-    local both, one_way = checks.both_ways(built.neighbours, ids)
+    local _, one_way = checks.both_ways(built.neighbours, ids)
     if one_way then
-      local is_refused = why_apart ~= nil
-      why_apart, notes = graph.why_apart(both, ids), lists.append({}, notes or {})
+      local is_refused = graph.why_apart(built.neighbours, ids) ~= nil
+      notes = lists.append({}, notes or {})
       table.insert(notes, "their reverse links are added here, as they are for a script. "
         .. "--topology adds none" .. (is_refused and ", and refuses the graph" or ""))
     end
   end
   return { name = name, ids = ids, rows = graph.rows(built.neighbours, ids),
     latencies = built.latencies, regions = net.regions, region_of = net.region_of,
-    why_apart = why_apart, notes = notes, warning = built.warning }
+    notes = notes, warning = built.warning }
 end
 
 ---@param folder string
@@ -199,17 +199,18 @@ local function of_run(folder)
   local text = failure.need(system.read_text(folder .. "/run.json"))
   local found, why = require("sim.store").meta(text, folder)
   local run = failure.need(found, ("%s: %s"):format(folder, why))
-  local picture, ids, links, region_of = run.picture or {}, run.opts.nodes, {}, {}
+  local picture, ids, region_of = run.picture or {}, run.opts.nodes, {}
   failure.need(picture.links, folder .. ": this run has no record of its links; runs of broadcast "
     .. "and sets have one, up to 200,000 links")
+  local listed = lists.map(ids, function() return {} end)
   for i = 1, #picture.links - 1, 2 do
-    links[#links + 1] = { picture.links[i], picture.links[i + 1] }
+    table.insert(listed[picture.links[i]], picture.links[i + 1])
   end
   for place, region in ipairs(picture.region_of or {}) do
     region_of[ids[place]] = picture.regions[region]
   end
   return { name = run.spread and run.spread.graph and run.spread.graph.name or "no links",
-    ids = ids, rows = figures.rows(#ids, links), latencies = {}, regions = picture.regions or {},
+    ids = ids, rows = figures.rows(listed), latencies = {}, regions = picture.regions or {},
     region_of = region_of }
 end
 
@@ -218,9 +219,9 @@ end
 local function measure(drawing)
   local rows = drawing.rows
   local diameter, mean = with_progress("measuring paths", figures.distances, rows)
-  local parts = #figures.parts(rows)
+  local parts = figures.part_count(rows)
   return {
-    name = drawing.name, nodes = #rows, links = #figures.links(rows), parts = parts,
+    name = drawing.name, nodes = #rows, links = figures.link_count(rows), parts = parts,
     degree = figures.degree(rows), diameter = diameter, ["mean-path"] = mean,
     clustering = with_progress("measuring the clustering", figures.clustering, rows),
     ["cut-nodes"] = lists.map(figures.cut_nodes(rows), function(i) return drawing.ids[i] end),
@@ -275,7 +276,7 @@ function topology.main(opts)
   if drawing.warning then
     pages.complain("hearsay: warning: " .. drawing.warning)
   end
-  local why = drawing.why_apart or is_stored and graph.why_parted(drawing.rows, drawing.ids)
+  local why = graph.why_parted(drawing.rows, drawing.ids)
   if why then
     io.stderr:write("hearsay: ", format.clean(why), "\n")
   end

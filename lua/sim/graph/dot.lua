@@ -19,7 +19,6 @@ end
 ---@field latencies sim.graph.Edge[]
 ---@field regions string[]
 ---@field region_of table<string, string>
----@field why_apart? string
 ---@field warning? string
 ---@field notes? string[] remarks on how the graph's file was interpreted
 

@@ -71,13 +71,15 @@ end
 ---@param ids string[]
 ---@return sim.graph.Rows
 function graph.rows(neighbours, ids)
-  local places, links = places_of(ids), {}
+  local places, listed = places_of(ids), {}
   for place, id in ipairs(ids) do
-    for _, neighbour in ipairs(neighbours[id]) do
-      links[#links + 1] = { place, places[neighbour] }
+    local list, row = neighbours[id], {}
+    for i = 1, #list do
+      row[i] = places[list[i]]
     end
+    listed[place] = row
   end
-  return figures.rows(#ids, links)
+  return figures.rows(listed)
 end
 
 --- Names some nodes: "n3, n4 and 20 more".
@@ -172,6 +174,9 @@ end
 ---@param ids string[]
 ---@return string? # nil if the graph has one part
 function graph.why_parted(rows, ids)
+  if figures.part_count(rows) == 1 then
+    return nil
+  end
   local both = {}
   for place, row in ipairs(rows) do
     both[ids[place]] = lists.map(row, function(other) return ids[other] end)

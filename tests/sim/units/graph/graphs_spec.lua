@@ -12,6 +12,17 @@ local function rows_of(name, count, seed)
   return graph.rows(graph.build(name, ids, seed or 1).neighbours, ids)
 end
 
+local function rows_of_links(count, links)
+  local listed = {}
+  for i = 1, count do
+    listed[i] = {}
+  end
+  for _, link in ipairs(links) do
+    table.insert(listed[link[1]], link[2])
+  end
+  return figures.rows(listed)
+end
+
 describe("a family of graphs", function()
   for _, name in ipairs({ "random:2", "random:3", "random", "random:30", "small-world:6:1",
     "watts-strogatz:4:1", "watts-strogatz:30",
@@ -21,7 +32,9 @@ describe("a family of graphs", function()
         local ids = ids_of(count)
         local built = graph.build(name, ids, count).neighbours
         assert.is_nil(graph.why_apart(built, ids))
-        assert.equal(#figures.links(graph.rows(built, ids)), topology.edges(built))
+        local rows = graph.rows(built, ids)
+        assert.equal(topology.edges(built), #figures.links(rows))
+        assert.equal(topology.edges(built), figures.link_count(rows))
       end
     end)
   end
@@ -83,12 +96,12 @@ end)
 describe("the figures of a graph", function()
   it("agree with a search from each node, and with taking each node away", function()
     local random = random_graphs.stream(7)
-    for count = 2, 140, 23 do
+    for _, count in ipairs({ 2, 25, 64, 65, 140, 256, 257, 300 }) do
       local links = {}
       for i = 1, count + 5 do
         links[i] = { random(count), random(count) }
       end
-      local rows = figures.rows(count, links)
+      local rows = rows_of_links(count, links)
       local longest, sum, paths, cut = 0, 0, 0, {}
       for from = 1, count do
         for to, hops in pairs(topology.path_lengths(rows, from)) do
@@ -97,7 +110,7 @@ describe("the figures of a graph", function()
         local rest = require("sim.base.lists").filter(links, function(link)
           return link[1] ~= from and link[2] ~= from
         end)
-        if #figures.parts(figures.rows(count, rest)) > #figures.parts(rows) + 1 then
+        if figures.part_count(rows_of_links(count, rest)) > figures.part_count(rows) + 1 then
           cut[#cut + 1] = from
         end
       end
@@ -106,17 +119,52 @@ describe("the figures of a graph", function()
     end
   end)
 
+  it("agree with a count of the linked pairs among each node's neighbours", function()
+    for _, name in ipairs({ "scale-free:4", "random:12", "clusters:3:5", "total", "star" }) do
+      local rows, sum = rows_of(name, 40), 0
+      for _, row in ipairs(rows) do
+        local linked = 0
+        for _, a in ipairs(row) do
+          for _, b in ipairs(row) do
+            linked = linked + (require("sim.base.lists").contains(rows[a], b) and 1 or 0)
+          end
+        end
+        sum = sum + linked / math.max(1, #row * (#row - 1))
+      end
+      assert.equal(sum / #rows, figures.clustering(rows), name)
+    end
+  end)
+
+  it("count a link once, whichever end lists it and however often", function()
+    local rows = figures.rows({ { 3, 1, 2, 3 }, { 1 }, {}, { 4 }, { 3 } })
+    assert.same({ { 2, 3 }, { 1 }, { 1, 5 }, {}, { 3 } }, rows)
+    assert.same({ 3, 2 }, { figures.link_count(rows), figures.part_count(rows) })
+    assert.error_matches(function() figures.rows({ { 2 } }) end, "no such node")
+  end)
+
+  it("are zero without links", function()
+    local rows = figures.rows({ {}, {} })
+    assert.same({ 0, 0 }, { figures.distances(rows) })
+    assert.same({ 0, {} }, { figures.clustering(rows), figures.cut_nodes(rows) })
+  end)
+
+  it("let their caller stop the clustering of a dense graph", function()
+    assert.error_matches(function()
+      figures.clustering(rows_of("total", 320), function() error("stopped") end)
+    end, "stopped")
+  end)
+
   it("let their caller stop within the first search of a long line", function()
     local calls = 0
     assert.error_matches(function()
-      figures.distances(rows_of("line", 1000), function(done)
+      figures.distances(rows_of("line", 40000), function(done)
         calls = calls + 1
         assert(calls < 3, "stopped after " .. done .. " nodes")
       end)
     end, "stopped after 0 nodes")
   end)
 
-  it("follow a line of 10,000 nodes", function()
-    assert.equal(9998, #figures.cut_nodes(rows_of("line", 10000)))
+  it("follow a line of 100,000 nodes", function()
+    assert.equal(99998, #figures.cut_nodes(rows_of("line", 100000)))
   end)
 end)
