@@ -9,9 +9,12 @@ local names = {}
 ---@param set table<string, true>
 ---@return string[] # the names in natural order, in which n9 comes before n10
 local function in_order(set)
-  local list = sorted.keys(set)
+  local list, stems = sorted.keys(set), {}
+  for _, name in ipairs(list) do
+    stems[name] = name:match("^%D*")
+  end
   table.sort(list, function(a, b)
-    local stem_a, stem_b = a:match("^%D*"), b:match("^%D*")
+    local stem_a, stem_b = stems[a], stems[b]
     return stem_a < stem_b or stem_a == stem_b and lists.by_number(a, b)
   end)
   return list
