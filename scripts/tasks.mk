@@ -170,10 +170,12 @@ $(BUILD)/tests/project/bench/disk_logs: %: %.o $(LIBRARY)
 for_rows = $(if $(if $(ONLY),$(findstring $(ONLY),$1),all),$2 || true)
 FLOODS = flood on 1,000; flood on 10,000
 MAP_MERGES = map, merge
+GRAPHS = topology of 12,000 nodes; topology of 1,000 cities
 
 bench: ## run the benchmarks, each beside its baseline (ONLY=text); 20 minutes
 	@scripts/deps build test
 	@$(call for_rows,$(FLOODS),scripts/deps simulators)
+	@$(call for_rows,$(GRAPHS),scripts/deps igraph)
 	@$(call for_rows,disk log,scripts/deps stores)
 	@$(call for_rows,$(MAP_MERGES),scripts/deps yjs)
 	@$(call for_rows,server redis,scripts/deps redis)
