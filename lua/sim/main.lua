@@ -7,6 +7,7 @@ local check_topology = require "sim.cli.topology_option"
 local commands = require "sim.commands"
 local escape = require "sim.base.escape"
 local failure = require "sim.base.failure"
+local format = require "sim.base.format"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local memory = require "sim.cli.memory"
@@ -123,6 +124,14 @@ local function run(guard, parsed, name, ...)
   return failure.need(memory.call(command.main, opts, command.memory))
 end
 
+-- Shortens the lines of an error that quote a huge input. An indented line stays whole, since it
+-- may be a command to type.
+local function abridged(message)
+  return (message:gsub("[^\n]+", function(line)
+    return line:find("^ ") and line or format.abridge(line)
+  end))
+end
+
 --- Takes the name of a command and its arguments, runs it, and returns the exit status.
 return function(...)
   local guard <close> = output.guard()
@@ -133,6 +142,7 @@ return function(...)
     return status
   end, ...)
   if not status and message ~= "" then
+    message = abridged(tostring(message))
     io.stderr:write("hearsay: ", message, "\n")
     if parsed.opts and (parsed.opts.junit or parsed.opts.markdown) then
       failure.catch(require("sim.ci").write_problem, parsed.opts, (...), message)

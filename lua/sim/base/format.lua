@@ -5,6 +5,8 @@ local layout = require "cli.layout"
 local lists = require "sim.base.lists"
 local value = require "sim.base.value"
 
+local ABRIDGED = { above = 2000, head = 120, tail = 240 } -- bytes
+
 --- Also has the functions of cli.layout.
 local format = {
   clean = layout.clean, columns = layout.columns, cut = layout.cut, pad = layout.pad,
@@ -95,6 +97,20 @@ end
 --- Names a few nodes, or counts many: "n1 and n2", "7 nodes".
 function format.nodes(ids)
   return #ids > 4 and format.count(#ids, "node") or format.join(ids, " and ")
+end
+
+--- Shortens a text of over 2,000 bytes to its beginning and its end. An error that quotes a huge
+--- input thus still shows what was wrong with it.
+---@param text string
+---@return string
+function format.abridge(text)
+  if #text <= ABRIDGED.above then
+    return text
+  end
+  -- The patterns drop the parts of a character that was cut in two.
+  local head = text:sub(1, ABRIDGED.head):gsub("[\xC0-\xFF][\x80-\xBF]*$", "")
+  local tail = text:sub(-ABRIDGED.tail):gsub("^[\x80-\xBF]+", "")
+  return ("%s .. (%s bytes left out) .. %s"):format(head, format.whole(#text - #head - #tail), tail)
 end
 
 return format

@@ -57,7 +57,7 @@ function system.read_text(path)
   if text then
     text, why = user_text.decode(text)
   else
-    why = why:match("[^: ][^:]*$")
+    why = why:match("^.*: *(.+)") or why
   end
   return text, why and ("%s: %s"):format(path, why)
 end

@@ -69,7 +69,7 @@ local parser = {
 local append, key_of = lists.append, option_table.key
 
 local function refuse(message, ...)
-  failure.raise(message:format(...))
+  failure.raise(format.abridge(message:format(...)))
 end
 
 -- Returns a command's options, indexed by their flags, such as --workload and -w.

@@ -46,7 +46,7 @@ local DEGREE = 4 -- the degree for topology.random_regular, the same as for the 
 ---@return string
 local function read(path, host)
   local text, why = host.read(path)
-  return failure.need(text, "cannot read it: " .. tostring(why):match("[^: ][^:]*$"))
+  return failure.need(text, "cannot read it: " .. tostring(why):gsub("^.*: *", ""))
 end
 
 ---@param made table
