@@ -29,11 +29,14 @@ local expect = require "hearsay.internal.expect"
 local facts = require "sim.diagnosis.facts"
 local failure = require "hearsay.internal.failure"
 local fidelity = require "sim.diagnosis.fidelity"
+local footprint = require "sim.program.footprint"
 local format = require "sim.base.format"
+local free_memory = require "sim.base.free_memory"
 local graph = require "sim.graph"
 local graphs = require "hearsay.internal.graph"
 local json = require "hearsay.json"
 local inputs = require "hearsay.inputs"
+local kinds = require "sim.base.kinds"
 local lists = require "hearsay.internal.lists"
 local own_services = require "sim.services.declared"
 local parameters = require "hearsay.internal.parameters"
@@ -127,6 +130,32 @@ local function why_c_module(command)
     command[1])
 end
 
+-- Says so if the cluster cannot fit in memory. Each node of a spec gets its own copy of the ids and
+-- of the topology, so that the journal can show every message as it is.
+local function why_too_large(command, options)
+  local bytes = free_memory.for_run()
+  local why = bytes and footprint.why_too_large({ nodes = options.nodes, script = command,
+    topology = graphs.name_of(options.topology), is_shared = false, option = "`nodes`" }, bytes)
+  return why and "testing.start: " .. why
+end
+
+local function new_cluster(command, options)
+  local cluster, message = clusters.new({
+    command = command,
+    nodes = options.nodes, seed = options.seed or 1,
+    latency = options.latency,
+    latency_dist = options.latency_dist,
+    -- Requests overtake messages under way, so that they are answered at the same instant.
+    head_of_line = options.head_of_line or false,
+    sync_time = options.sync_time,
+    batch_time = options.batch_time,
+    max_line = options.max_line,
+    disk = options.disk,
+    lenient = true, -- a node may answer after its caller has timed out
+  })
+  return cluster, not cluster and why_c_module(command) or message
+end
+
 --- Loads a script into the nodes of a new cluster; no message is sent yet.
 -- @tparam string script its source, or its path: one line that ends with .lua. Only a node whose
 --   script has a path can be restarted
@@ -147,20 +176,10 @@ function testing.load(script, options)
     inputs.note(found) -- for `watch`; the nodes record only the files that a script loads
   end
   local command = lists.append({ found }, words_of(options.args))
-  local cluster, message = clusters.new({
-    command = command,
-    nodes = options.nodes, seed = options.seed or 1,
-    latency = options.latency,
-    latency_dist = options.latency_dist,
-    -- Requests overtake messages under way, so that they are answered at the same instant.
-    head_of_line = options.head_of_line or false,
-    sync_time = options.sync_time,
-    batch_time = options.batch_time,
-    max_line = options.max_line,
-    disk = options.disk,
-    lenient = true, -- a node may answer after its caller has timed out
-  })
-  message = not cluster and why_c_module(command) or message
+  local message, cluster = why_too_large(command, options), nil
+  if not message then
+    cluster, message = new_cluster(command, options)
+  end
   if path ~= script then
     os.remove(path)
   end
@@ -345,7 +364,8 @@ end
 --- Starts a cluster and initialises it.
 -- @tparam string script its source, or its path
 -- @tparam[opt] table options
--- @tparam[opt=1] integer|{string,...} options.nodes a list of ids, or how many
+-- @tparam[opt=1] integer|{string,...} options.nodes a list of ids, or how many; at most 100,000,
+--   and they must fit in memory
 -- @tparam[opt] table options.args the script's arguments: a list of words, or parameters by name
 -- @tparam[opt] string|table|function options.topology a graph for a topology message to each node,
 --   as --topology sends it. A script that chooses its own graph needs none
@@ -376,6 +396,11 @@ function testing.start(script, options)
   local nodes = options.nodes or 1
   expect.that("testing.start", tonumber(nodes) or expect.is_list(nodes),
     "a number or a list of ids as nodes", nodes)
+  local count = tonumber(nodes) or #nodes
+  if not (count >= 1 and count <= kinds.MAX_NODES) then
+    error(("testing.start: expected 1 to %s nodes, got %s"):format(format.whole(kinds.MAX_NODES),
+      count), 2)
+  end
   local ids = type(nodes) == "table" and nodes or testing.ids(nodes)
   local cluster, why = testing.load(script, setmetatable({ nodes = ids }, { __index = options }))
   if not cluster then

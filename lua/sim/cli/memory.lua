@@ -4,70 +4,43 @@
 -- Otherwise Linux grants every allocation and later kills the process, so a watchdog ends the
 -- process with a message just before that happens.
 
+local description = require "sim.options.description"
 local failure = require "sim.base.failure"
+local footprint = require "sim.program.footprint"
 local format = require "sim.base.format"
+local free_memory = require "sim.base.free_memory"
+local layout = require "sim.options.layout"
 local limits = require "sim.options.limits"
 local machine = require "hearsay.machine"
 local system = require "sim.base.system"
-
-local SHARE = 0.9 -- the share of the available memory that a run may use
--- We assume that at least this many bytes are free, so that small runs are not refused on a machine
--- that is nearly full. The operating system then decides whether they can run.
-local SMALLEST = 512 << 20
--- The bytes that a node of a Lua script needs at least. The estimate is low on purpose, so that
--- only runs that are certainly too large are refused.
-local NODE_BYTES = 80000
+local workload_of = require "sim.options.workload_of"
+local workloads = require "sim.workloads"
 
 local memory = {}
 
--- Returns the smallest memory limit of this process's cgroup and its ancestors, in bytes.
-local function group_limit(read)
-  local group = (read("/proc/self/cgroup") or ""):match("0::(/[^\n]*)") or "/"
-  local least = tonumber(read("/sys/fs/cgroup/memory/memory.limit_in_bytes") or "") or math.huge
-  while group do
-    least = math.min(least, tonumber(read("/sys/fs/cgroup" .. group .. "/memory.max") or "")
-      or math.huge)
-    group = group:match("^(.*)/")
-  end
-  return least
-end
-
---- Returns how many bytes this process can allocate, or nil if the system does not say.
----@param read? fun(path: string): string? reads a file; for tests
----@return integer?
-function memory.available(read)
-  read = read or system.read
-  local info = read("/proc/meminfo") or ""
-  local free_kb = tonumber(info:match("MemAvailable: *(%d+)"))
-  if not free_kb then
-    return nil
-  end
-  free_kb = free_kb + (tonumber(info:match("SwapFree: *(%d+)")) or 0)
-  return math.floor(math.min(math.max(free_kb * 1024, SMALLEST), group_limit(read)))
-end
-
---- Returns why the nodes of a run cannot fit in memory, or nil if they may fit.
----@param run sim.Description
+-- Returns why a command's run cannot fit in memory, or nil if it may fit. For `compare`, it checks
+-- the run on each of its graphs. A cluster that is not large always fits, on any graph.
+---@param opts sim.CommandLine
 ---@param bytes integer the available memory
 ---@return string?
-function memory.why_too_large(run, bytes)
-  local is_script = run.engine and run.engine.is_script -- --merge has no program
-  local needed = is_script and #run.nodes * NODE_BYTES or 0
-  if needed <= SHARE * bytes then
+local function why_too_large(opts, bytes)
+  local run = opts.run
+  if not run.engine or #run.nodes <= layout.LARGE then -- --merge has no program
     return nil
   end
-  return ("%s need at least %.1f GB of memory, and %.1f GB are available; lower --node-count to "
-    .. "under %s"):format(format.count(#run.nodes, "node"), needed / 1e9, SHARE * bytes / 1e9,
-    format.whole(SHARE * bytes // NODE_BYTES))
-end
-
----@param bytes integer the available memory
----@param needed number
----@param what string
----@return string?
-local function why_over(bytes, needed, what)
-  return needed > SHARE * bytes and ("%s need at least %.1f GB of memory, and %.1f GB are "
-    .. "available; lower --node-count"):format(what, needed / 1e9, SHARE * bytes / 1e9) or nil
+  local topologies = opts.several and opts.several.topology or {}
+  local workload = workload_of(run)
+  local has_topology = workload and workloads.get(workload).has_topology
+  for _, name in ipairs(topologies[1] and topologies or { run.topology }) do
+    local why = footprint.why_too_large({ nodes = run.nodes, option = "--node-count",
+      script = run.engine.is_script and description.command(run) or nil,
+      limits = run.program.limits, topology = has_topology and name or nil,
+      is_shared = true, is_mixed = run.mix ~= nil }, bytes)
+    if why then
+      return why
+    end
+  end
+  return nil
 end
 
 local function explain(opts, text)
@@ -79,19 +52,19 @@ end
 --- runs out later, the error names the options that make the run large.
 ---@param main fun(opts: table): integer?, string?, integer?
 ---@param opts sim.CommandLine
----@param needs? fun(opts: table): number, string for a command without a run: returns the minimum
----   number of bytes that it needs, and a phrase that says what needs them
+---@param check? fun(opts: table, bytes: integer): string? for a command without a run: returns why
+---   it cannot fit in that many bytes
 ---@return integer? status
 ---@return string? message
 ---@return integer? failed_status
-function memory.call(main, opts, needs)
-  local bytes = (opts.run or needs) and memory.available()
-  if bytes then
-    local why = opts.run and memory.why_too_large(opts.run, bytes)
-      or needs and why_over(bytes, needs(opts))
+function memory.call(main, opts, check)
+  check = opts.run and why_too_large or check
+  local bytes = check and free_memory.for_run()
+  if check and bytes then
+    local why = check(opts, bytes)
     failure.need(not why, why, failure.BAD_OPTIONS)
-    local text = ("out of memory at %s MB"):format(format.whole(SHARE * bytes / 1e6))
-    machine.watch_memory(math.floor(SHARE * bytes), "hearsay: " .. explain(opts, text) .. "\n")
+    local text = ("out of memory at %s MB"):format(format.whole(bytes / 1e6))
+    machine.watch_memory(bytes, "hearsay: " .. explain(opts, text) .. "\n")
   end
   local ok, status, message, failed_status = xpcall(main, debug.traceback, opts)
   if ok then

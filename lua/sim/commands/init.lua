@@ -16,7 +16,7 @@
 --   - follows_saves: whether it waits for a save if a file that its options name has a mistake
 --   - in_virtual_time: whether it runs native programs in virtual time, and refuses real time
 --   - prefers_virtual_time: the same, but it takes real time where the supervisor cannot run
---   - memory(opts): for a command without a run, the bytes that it needs at least, and what for
+--   - memory(opts, bytes): for a command without a run, why it cannot fit in that much memory
 --   - takes_several: whether --bin and --topology may be given several times
 --   - options: its own options, in the form of those in sim.options.table
 --   - presets(opts): returns the texts of options that count unless they are given, by name

@@ -6,6 +6,7 @@ local disagreement = require "sim.graph.disagreement"
 local dot = require "sim.graph.dot"
 local failure = require "sim.base.failure"
 local figures = require "sim.graph.figures"
+local footprint = require "sim.program.footprint"
 local format = require "sim.base.format"
 local graph = require "sim.graph"
 local interrupts = require "sim.base.interrupts"
@@ -25,9 +26,6 @@ local terminal = require "cli.terminal"
 
 local DEFAULT_NODES, LABEL = 25, 26
 local NOT_CONNECTED = 1
--- The bytes that one link needs at least. The estimate is low on purpose, so that the memory check
--- refuses only graphs that are certainly too large.
-local LINK_BYTES = 400
 local STEPS = 2000000 -- Lua instructions between two checks for Ctrl-C
 
 local topology = {
@@ -60,15 +58,13 @@ local topology = {
     .. "255 could not read the run",
 }
 
---- Returns a lower bound on the memory that the graph needs. sim.cli.memory uses it to refuse a
---- graph that is too large.
+--- Returns why the graph cannot fit in memory, or nil if it may fit. sim.cli.memory calls it.
 ---@param opts table
----@return number bytes
----@return string what # a phrase for the error message, such as "the 300 links of total"
-function topology.memory(opts)
+---@param bytes integer the available memory
+---@return string?
+function topology.memory(opts, bytes)
   local count = opts.node_count or opts.nodes and #opts.nodes or DEFAULT_NODES
-  local links = opts.operand and graph.link_count(opts.operand, count) or 0
-  return links * LINK_BYTES, ("the %s links of %s"):format(format.whole(links), opts.operand)
+  return opts.operand and footprint.why_graph_too_large(opts.operand, count, bytes, "--node-count")
 end
 
 ---@param operand string?

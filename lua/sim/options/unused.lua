@@ -10,25 +10,14 @@ local format = require "sim.base.format"
 local graph = require "sim.graph"
 local lists = require "sim.base.lists"
 local network = require "sim.network"
-local probe = require "sim.program.probe"
 local sorted = require "hearsay.sorted"
 local sources = require "sim.nemesis.sources"
-local workloads = require "sim.workloads"
+local workload_of = require "sim.options.workload_of"
 
 --- Returns why an option has no effect on a run, or nil if it may have one.
 ---@alias sim.UnusedRule fun(run: sim.Description, command: sim.Command): string?
 
 local unused = {}
-
----@param run sim.Description
----@return string? # the run's workload, or nil if it is not known before the run starts
-local function workload_of(run)
-  if run.workload or not run.engine.is_script then
-    return run.workload
-  end
-  local script = probe(description.command(run), run.program.limits)
-  return script and (workloads.infer(script.types))
-end
 
 local TXN = { "txn-rw-register", "txn-list-append" }
 local WITH_KEYS = { "kafka", table.unpack(TXN) }

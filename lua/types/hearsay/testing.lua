@@ -38,7 +38,7 @@ function testing.ids(n) end
 function testing.load(script, options) end
 
 ---@class hearsay.testing.start.options
----@field nodes? integer|string[] (default 1) a list of ids, or how many
+---@field nodes? integer|string[] (default 1) a list of ids, or how many; at most 100,000, and they must fit in memory
 ---@field args? table the script's arguments: a list of words, or parameters by name
 ---@field topology? string|table|function a graph for a topology message to each node, as --topology sends it. A script that chooses its own graph needs none
 ---@field seed? integer (default 1) the same one gives the same run

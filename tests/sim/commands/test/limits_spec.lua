@@ -2,7 +2,7 @@
 -- Limits, memory that runs out, and output that cannot be written.
 
 local checkers = require "sim.checkers"
-local memory = require "sim.cli.memory"
+local free_memory = require "sim.base.free_memory"
 local shell = dofile("tests/helpers/shell.lua")
 
 local ECHO = " challenges/echo_1.lua "
@@ -73,15 +73,22 @@ describe("./sim", function()
     assert.same({ out = "", err = "hearsay: interrupted\n", status = 2 }, ran)
   end)
 
-  it("refuses nodes that cannot fit in memory at once, with an estimate", function()
-    local options = require "sim.options"
-    local run = options.describe({ "challenges/echo_1.lua", "--node-count", "50000" })
-    local available = stub(memory, "available", 2000000000)
-    finally(function() available:revert() end)
-    local _, why = require("sim.base.failure").catch(memory.call, error, { run = run })
-    assert.equal("50,000 nodes need at least 4.0 GB of memory, and 1.8 GB are available; lower "
-      .. "--node-count to under 22,500", why)
-    assert.is_nil(memory.why_too_large(run, 6000000000))
+  it("quotes only the ends of a huge input, and keeps the cause", function()
+    local huge = " " .. ("é"):rep(20000) .. " "
+    local failing = sh:write("huge.lua", 'error(("x"):rep(100000) .. " the cause")')
+    for words, cause in pairs({
+      ["test" .. ECHO .. "--rate" .. huge] = "expected 0, or a number",
+      ["test" .. ECHO .. '--nodes "$(seq 10000)"'] = "expected node ids",
+      ["topology" .. huge] = "or a file",
+      ["topology " .. failing] = "the cause",
+      ["topology ./" .. huge:sub(2)] = "cannot read it",
+      [huge] = "expected one of",
+    }) do
+      local ran = sh:run("./sim " .. words)
+      assert.equal(254, ran.status)
+      assert.matches("bytes left out%) .*" .. cause, ran.err)
+      assert.is_true(#ran.err < 1000 and utf8.len(ran.err) ~= nil, ran.err)
+    end
   end)
 
   it("names the options that make a run large when an allocation fails", function()
@@ -95,7 +102,7 @@ describe("./sim", function()
   end)
 
   it("ends before the system kills it for its size", function()
-    if not memory.available() then
+    if not free_memory.available() then
       return pending("needs Linux")
     end
     local ran = sh:run("./node --lua " .. sh:write("large.lua", [[
@@ -130,10 +137,10 @@ describe("memory", function()
     local function read(path)
       return files[path]
     end
-    assert.equal(5000000 * 1024, memory.available(read))
+    assert.equal(5000000 * 1024, free_memory.available(read))
     files["/sys/fs/cgroup/a/memory.max"] = "100000000\n"
-    assert.equal(100000000, memory.available(read))
-    assert.is_nil(memory.available(function() end))
+    assert.equal(100000000, free_memory.available(read))
+    assert.is_nil(free_memory.available(function() end))
   end)
 
   it("that runs out in a checker leaves no valid verdict", function()
