@@ -1,6 +1,7 @@
 --- Replicates a grow-only set for hearsay.crdt.gossip, by sending only the new elements.
 
 local link = require "hearsay.gossip.link"
+local node = require "hearsay"
 
 -- The retry timeout, in gossip windows (the interval between two sends). It leaves the peer a whole
 -- window to answer.
@@ -8,6 +9,7 @@ local RETRY = 1.5
 
 ---@class hearsay.crdt.elements.Elements
 ---@field links table the hearsay.gossip.link to each peer, by node id
+---@field peers table<string, table>
 ---@field name string the type of the messages
 ---@field retry number seconds until an unacknowledged message is retried
 local Elements = {}
@@ -19,16 +21,22 @@ local elements = {}
 ---@param set hearsay.seen.seen
 ---@param name string
 ---@param window number seconds
+---@param peers table<string, table> the ring of hearsay.crdt.gossip, to which a lookup adds a node
 ---@return hearsay.crdt.elements.Elements
-function elements.start(set, name, window)
+function elements.start(set, name, window, peers)
   local links = link.all(set)
   link.on_own(links, name)
-  return setmetatable({ links = links, name = name, retry = RETRY * window }, Elements)
+  return setmetatable({ links = links, peers = peers, name = name, retry = RETRY * window },
+    Elements)
 end
 
---- hearsay.crdt.gossip calls this before each round of sending. It does nothing, because this
---- module, unlike hearsay.crdt.states, has nothing to prepare.
-function Elements.begin_window() end
+--- hearsay.crdt.gossip calls this before each round of sending. It adds the nodes that have
+--- contacted us to the ring.
+function Elements:begin_window()
+  for id in pairs(self.links) do
+    assert(id == node.id or self.peers[id])
+  end
+end
 
 --- Whether this node should send a message to the peer now. A gossip neighbour (`is_link`) gets our
 --- new elements. We also keep sending a neighbour greetings until it answers, so that it notices if

@@ -22,6 +22,7 @@
 -- @module hearsay.crdt.gossip
 
 local cluster = require "hearsay.internal.cluster"
+local dispatch = require "hearsay.dispatch"
 local expect = require "hearsay.internal.expect"
 local node = require "hearsay"
 local take_options = require "hearsay.take_options"
@@ -64,30 +65,43 @@ function gossip.start(replica, options)
     return
   end
   local self = setmetatable({
-    peers = {}, -- by node id, and as a list: the ring from the next node on
-    turn = 0, -- place in the ring of the node that got the last message
+    ring = {}, -- the nodes that this node talks to, in the order of their distance ahead
+    turn = 0, -- the distance of the node that got the last message
   }, Gossip)
+  -- The same nodes by id. Looking up another node of the cluster adds it.
+  self.peers = setmetatable({}, { __index = function(_, id) return self:add_peer(id) end })
   node.on_init(function()
     self:make_ring()
     node.every(options.window, function() self:run_turn() end)
   end)
   if class_name == "hearsay.g_set" and replica.merge == class.merge then
     self.sender = require("hearsay.crdt.elements").start(replica.elements, options.name,
-      options.window)
+      options.window, self.peers)
   else
     self.sender = require("hearsay.crdt.states").start(replica, options.name, self.peers)
   end
 end
 
-function Gossip:make_ring()
-  local ids, here = cluster.ids, nil
-  for place, id in ipairs(ids) do
-    here = id == node.id and place or here
+-- Adds the record of another node to the ring, and returns it. Returns nil for any other id.
+function Gossip:add_peer(id)
+  local place = id ~= node.id and dispatch.place_of(id)
+  if not place then
+    return nil
   end
-  for distance = 1, #ids - 1 do
-    local peer = { id = ids[(here + distance - 1) % #ids + 1] }
-    peer.is_link = distance & distance - 1 == 0 -- a power of 2
-    self.peers[distance], self.peers[peer.id] = peer, peer
+  local distance = (place - dispatch.place_of(node.id)) % #cluster.ids
+  local peer = { id = id, distance = distance, is_link = distance & distance - 1 == 0 }
+  self.peers[id] = peer
+  table.insert(self.ring, peer)
+  table.sort(self.ring, function(a, b) return a.distance < b.distance end)
+  return peer
+end
+
+-- Adds the nodes 1, 2, 4, .. places ahead. Any other node is added when it first sends a message.
+function Gossip:make_ring()
+  local ids, here, distance = cluster.ids, dispatch.place_of(node.id), 1
+  while distance < #ids do
+    self:add_peer(ids[(here + distance - 1) % #ids + 1])
+    distance = 2 * distance
   end
 end
 
@@ -97,12 +111,15 @@ function Gossip:run_turn()
     return
   end
   self.sender:begin_window()
-  for step = 1, #self.peers do
-    local place = (self.turn + step - 1) % #self.peers + 1
-    local peer = self.peers[place]
+  local ring, passed = self.ring, 0
+  while ring[passed + 1] and ring[passed + 1].distance <= self.turn do
+    passed = passed + 1
+  end
+  for step = 0, #ring - 1 do
+    local peer = ring[(passed + step) % #ring + 1]
     if self.sender:is_due(peer) then
       self.sender:send(peer)
-      self.turn = place
+      self.turn = peer.distance
       return
     end
   end

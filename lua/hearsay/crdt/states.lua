@@ -84,7 +84,7 @@ end
 --- Registers the handlers.
 ---@param replica table
 ---@param name string
----@param peers table<string, hearsay.crdt.states.Peer?> by id; filled at init
+---@param peers table<string, hearsay.crdt.states.Peer?> by id; nil for an id of no other node
 ---@return hearsay.crdt.states.States
 function states.start(replica, name, peers)
   local self = setmetatable({ replica = replica, name = name, text = "", windows = 0 }, States)

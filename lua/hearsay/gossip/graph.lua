@@ -7,7 +7,8 @@ local cluster = require "hearsay.internal.cluster"
 local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
 
---- What one node needs to know about a graph. For a graph file, the simulator sends this in `init`.
+--- What one node needs to know about a graph. The simulator sends this in `init` for a graph
+--- file, and for the built-in graph of a large cluster.
 ---@class hearsay.gossip.graph.Part
 ---@field neighbours string[]
 ---@field hops? integer the number of hops across the graph
@@ -111,10 +112,12 @@ local function follow_given(spread)
     if why then
       node.log("hearsay: warning the given topology: " .. why)
     end
-    local graphs = spread.set_hops and require "hearsay.internal.graph"
+    -- In a large cluster, the simulator has measured the graph for all nodes.
+    local shape = spread.set_hops
+      and (msg.body.shape or require("hearsay.internal.graph").shape(given, cluster.ids, node.id))
+      or {}
     take(spread, { neighbours = require("hearsay.topology.given_neighbours")(given, node.id),
-      hops = graphs and graphs.hops(given, cluster.ids, node.id),
-      centre = graphs and graphs.centre(given, cluster.ids) })
+      hops = shape.hops, centre = shape.centre })
   end
   node.on_init(function()
     wrap_handler(function(handler, msg)

@@ -22,11 +22,12 @@ local function hash_of(neighbours)
 end
 
 --- Reports a graph that this node has built.
----@param name string? the name of a built-in graph
----@param neighbours hearsay.internal.graph.Neighbours
-function live_graph.report(name, neighbours)
+---@param graph string|hearsay.internal.graph.Neighbours the name of a built-in graph, or any other
+---  graph's links
+function live_graph.report(graph)
   count = count + 1
-  dispatch.report_serving("graph " .. count, "builds " .. (name or hash_of(neighbours)))
+  dispatch.report_serving("graph " .. count,
+    "builds " .. (type(graph) == "string" and graph or hash_of(graph --[[@as table]])))
 end
 
 local function note_missing()

@@ -52,6 +52,25 @@ function own_graph.declare(wanted)
   end
 end
 
+-- Returns what this node needs to know about a built-in graph.
+---@param name string
+---@param needs_hops boolean
+---@return hearsay.gossip.graph.Part
+local function of_name(name, needs_hops)
+  if dispatch.is_live then
+    require("hearsay.gossip.live_graph").report(name)
+  end
+  if dispatch.graphs and dispatch.graphs[name] then
+    return dispatch.graphs[name]
+  elseif name == "total" and #cluster.ids > 2 then -- the whole graph would have n^2 links
+    return { neighbours = dispatch.copy_peers(), hops = 1 }
+  end
+  local whole = require("hearsay.topology").build(name, cluster.ids)
+  local shape = needs_hops and require("hearsay.internal.graph").shape(whole, cluster.ids, node.id)
+    or {}
+  return { neighbours = whole[node.id], hops = shape.hops, centre = shape.centre }
+end
+
 -- Builds the graph, and returns what this node needs to know about it. Raises a failure (see
 -- hearsay.internal.failure) if the graph cannot be built.
 ---@param wanted hearsay.internal.graph.Wanted
@@ -59,11 +78,10 @@ end
 ---@return hearsay.gossip.graph.Part
 local function build(wanted, needs_hops)
   local graphs, files = require "hearsay.internal.graph", require "hearsay.internal.script_files"
-  if wanted == "total" and not needs_hops then -- the whole graph would cost each node n² steps
-    return { neighbours = table.move(cluster.peers, 1, #cluster.peers, 1, {}) }
-  end
-  local from = graphs.name_of(wanted) and node.id or cluster.ids[1]
-  if is_file(wanted) then
+  local name = graphs.name_of(wanted)
+  if name then
+    return of_name(name, needs_hops)
+  elseif is_file(wanted) then
     -- io.output raises an error in the sandbox, where a script cannot read files.
     if not pcall(io.output) then
       return require("hearsay.internal.failure").need((dispatch.graphs or {})[wanted],
@@ -76,11 +94,11 @@ local function build(wanted, needs_hops)
     regions = require("hearsay.internal.copies").of(dispatch.regions)
       or live_graph and live_graph.missing_regions() or nil })
   if live_graph then
-    live_graph.report(graphs.name_of(wanted), built.neighbours)
+    live_graph.report(built.neighbours)
   end
-  return { neighbours = built.neighbours[node.id], warning = warning,
-    hops = needs_hops and graphs.hops(built.neighbours, cluster.ids, from) or nil,
-    centre = needs_hops and graphs.centre(built.neighbours, cluster.ids) or nil }
+  local shape = needs_hops and graphs.shape(built.neighbours, cluster.ids, cluster.ids[1]) or {}
+  return { neighbours = built.neighbours[node.id], warning = warning, hops = shape.hops,
+    centre = shape.centre }
 end
 
 -- Reports the graph that this node has built to the simulator, so that sim.diagnosis.graphs can

@@ -125,8 +125,7 @@ local function parts_of(builds, ids)
   local parts, shapes = {}, {}
   for place, id in ipairs(ids) do
     local build = builds[#builds == #ids and place or 1]
-    local shape = shapes[build] or { hops = graphs.hops(build.neighbours, ids, ids[1]),
-      centre = graphs.centre(build.neighbours, ids) }
+    local shape = shapes[build] or graphs.shape(build.neighbours, ids, ids[1])
     shapes[build] = shape
     parts[id] = { neighbours = build.neighbours[id], hops = shape.hops, centre = shape.centre,
       warning = build.warning }
@@ -178,8 +177,35 @@ function declared.read_files(cluster, regions)
   end)
 end
 
---- Returns the field `graphs` of a node's init message: the node's part of each graph file.
----@param files sim.graph.ScriptFile[]
+--- Builds the scripts' built-in graph once, if the cluster is large. Otherwise the work of each node
+--- would grow with the size of the cluster. A node finds its part of `total` without that work.
+---@param cluster table see sim.run.cluster
+---@return {name: string, parts: table<string, hearsay.gossip.graph.Part>}?
+function declared.built_in(cluster)
+  local name = cluster.is_large and declared.of(cluster.world).name
+  if not name or name == "total" then
+    return nil
+  end
+  local built = graphs.for_script(name, cluster.nodes, graph.host())
+  return { name = name, parts = parts_of({ built }, cluster.nodes) }
+end
+
+--- Returns the field `shape` of the topology message, if the cluster is large and its scripts
+--- would each measure the graph of that message.
+---@param cluster table see sim.run.cluster
+---@param neighbours fun(): sim.graph.Neighbours returns that graph
+---@param is_total boolean
+---@return {hops: integer, centre: string?}?
+function declared.given_shape(cluster, neighbours, is_total)
+  local found = cluster.is_large and declared.of(cluster.world)
+  if not found or found.is_own or not (found.policy and found.policy.asked) then
+    return nil
+  end
+  return is_total and { hops = 1 } or graphs.shape(neighbours(), cluster.nodes, cluster.nodes[1])
+end
+
+--- Returns the field `graphs` of a node's init message: the node's part of each graph.
+---@param files {name: string, parts: table<string, hearsay.gossip.graph.Part>}[]
 ---@param id string
 ---@return table<string, hearsay.gossip.graph.Part>
 function declared.parts(files, id)

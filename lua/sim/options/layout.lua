@@ -33,7 +33,7 @@ local layout = {}
 
 --- A cluster with more nodes than this is large. Its scripts share one copy of the node ids and of
 --- the topology, and its report shows only some of the nodes.
-layout.LARGE = 300
+layout.LARGE = require("hearsay.internal.graph").LARGE
 
 -- Calls `fn` on the value of an option. If `fn` fails, this raises the failure with the option and
 -- its value in front, as in "--topology ring.lua: ..".

@@ -133,6 +133,7 @@ function cluster.new(options)
   end
   self.regions = declared.of(world).is_function and next(options.regions or {}) and options.regions
   self.graph_files, why = failure.catch(declared.read_files, self, options.regions)
+  self.graphs = lists.append({ declared.built_in(self) }, self.graph_files or {})
   return self.graph_files and self, why
 end
 
@@ -252,8 +253,8 @@ end
 function Cluster:init_one(id, done, all_started_in, is_restart)
   self.starting = self.starting + 1
   local body = { type = "init", node_id = id, node_ids = self.ids_for(id) }
-  if self.graph_files[1] and self.is_script(id) then
-    body.graphs = declared.parts(self.graph_files, id)
+  if self.graphs[1] and self.is_script(id) then
+    body.graphs = declared.parts(self.graphs, id)
   end
   if self.is_script(id) and not self.opts.starts_as_maelstrom then
     body.max_line = self.max_line -- see hearsay.flow

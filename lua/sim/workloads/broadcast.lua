@@ -1,6 +1,7 @@
 --- Workload broadcast: every node learns each value that one node was given.
 -- @module sim.workloads.broadcast
 
+local declared = require "sim.graph.declared"
 local graphs = require "sim.graph"
 local schema = require "sim.base.schema"
 local set = require "sim.workloads.set"
@@ -26,8 +27,13 @@ function broadcast.setup(opts, cluster)
   end
   local topology_for = cluster and cluster:share("topology", neighbours, opts.topology == "total")
     or neighbours
+  local shape = cluster and declared.given_shape(cluster, neighbours, opts.topology == "total")
   return function(id)
-    return { type = "topology", topology = topology_for(id) }
+    local body = { type = "topology", topology = topology_for(id) }
+    if shape and cluster.is_script(id) then
+      body.shape = shape
+    end
+    return body
   end
 end
 

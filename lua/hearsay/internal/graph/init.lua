@@ -37,7 +37,10 @@ local topology_names = require "hearsay.topology.names"
 ---@field why? string
 ---@field status? integer
 
-local graph = {}
+local graph = {
+  --- In a cluster of more nodes, the simulator builds and measures a graph once for all nodes.
+  LARGE = 300,
+}
 
 local DEGREE = 4 -- the degree for topology.random_regular, the same as for the name "random"
 
@@ -264,6 +267,17 @@ function graph.hops(neighbours, ids, from)
     end
   end
   return max
+end
+
+--- Returns what a policy needs to know about a graph, besides a node's neighbours. In a large
+--- cluster the result is the same for all nodes, so that the simulator can compute it once.
+---@param neighbours hearsay.internal.graph.Neighbours
+---@param ids string[]
+---@param id string where the estimate of the hops begins, unless the cluster is large
+---@return {hops: integer, centre: string?}
+function graph.shape(neighbours, ids, id)
+  return { hops = graph.hops(neighbours, ids, #ids > graph.LARGE and ids[1] or id),
+    centre = graph.centre(neighbours, ids) }
 end
 
 return graph
