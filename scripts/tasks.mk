@@ -17,10 +17,11 @@ test-page test-published-bugs test-typos: export HEARSAY_CHECK_STORE = 1
 
 TIER = slow full
 
-test-slow: ## run the specs that make test leaves out (TIER=slow or full; PART=1/4)
+test-slow: ## run the tests that make test leaves out (TIER=slow or full; PART=1/4)
 	@scripts/deps build test
-	@$(MAKE) -s all executables
-	@specs=$$(scripts/specs $(TIER)) && scripts/isolated scripts/test $(BUILD) $$specs
+	@$(MAKE) -s all test-programs
+	@specs=$$(scripts/specs $(TIER)) && scripts/isolated scripts/test $(BUILD) \
+	  $(if $(filter slow,$(TIER)),$(SLOW_TESTS)) $$specs
 
 test-times: ## list the tests that are too slow for make test, on Linux
 	@scripts/deps build test

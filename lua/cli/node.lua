@@ -7,12 +7,10 @@ local program = require "cli.program"
 local usage = require "cli.usage"
 
 local HELP = {
-  check = "Load the script, print which messages it handles, and stop",
+  check = "Load the script, and list the messages it handles",
   lua = "Run a plain Lua file, which can require Hearsay's modules",
-  data = "Folder for the node's files, DIR/<node id>/<name>; log.open needs it. The default is "
-    .. "the variable HEARSAY_DATA",
-  ["no-disk"] = "Let node.has_disk be false even with a folder, so that the script keeps its data "
-    .. "where it would under Maelstrom",
+  data = "Folder for the node's files, DIR/<node id>/<name> (default: the variable HEARSAY_DATA)",
+  ["no-disk"] = "Let node.has_disk be false even with a folder, as it is under Maelstrom",
   sandbox = "Run a script that you do not trust: it has no files but those of --data, no clock, no "
     .. "processes and no C modules, and can require only the library and modules beside it",
   seed = "Seed of randomness and of the order of pairs(), to repeat a run",
@@ -25,8 +23,8 @@ local HELP = {
   ["max-rpcs"] = "Max requests that wait for a reply (default: 250000)",
   ["max-timers"] = "Max pending timers (default: 1000000)",
   ["max-tasks"] = "Max unfinished coroutines (default: 500000)",
-  ["max-memory"] = "Bytes of the script's Lua values, sets and logs above which new data is "
-    .. "refused. The hard limit is twice that (default: 1073741824)",
+  ["max-memory"] = "Bytes of data above which new data is refused; the hard limit is twice that "
+    .. "(default: 1073741824)",
   ["max-instructions"] = "Max Lua instructions in one call, counted after its first second of "
     .. "processor time (default: 100000000)",
   ["max-stuck"] = "Max seconds of processor time for one call. Then the process ends, and names "

@@ -1,3 +1,4 @@
+-- #slow
 -- The challenges as Maelstrom starts them: processes that read and write lines. What they do as a
 -- cluster is in tests/challenges.
 

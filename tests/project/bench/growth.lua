@@ -1,6 +1,7 @@
 -- What ten times the nodes, the rate and the time limit cost for each workload. Processor time and
 -- memory stand beside the growth of the messages: their number or, since the replies to reads grow
--- with the run, the bytes of the history, whichever grows more.
+-- with the run, the bytes of the history, whichever grows more. Three scripts also grow from 100 to
+-- 1,000 nodes.
 
 local json = require "hearsay.json"
 local shell = dofile("tests/helpers/shell.lua")
@@ -34,7 +35,39 @@ local function run(bench, case, grown)
   return cost
 end
 
+local LARGE = {
+  { "3e", "broadcast_3e.lua" }, { "batch", "broadcast_3d.lua policy=batch topology=random:4" },
+  { "the counter", "g_counter_4.lua -w g-counter" },
+}
+
+-- Returns the processor time, the memory and the number of messages of a large cluster.
+local function run_large(bench, words, nodes)
+  local store = bench.folder .. "/store"
+  local cost = bench.measure("feed", "/dev/null", ("./sim test challenges/%s --node-count %d "
+    .. "--latency 100 --rate 20 --time-limit 20 --store %s"):format(words, nodes, store))
+  local results = assert(json.decode(shell.read(store .. "/latest/results.json")))
+  cost.messages = results.net.all["send-count"]
+  os.execute("rm -rf " .. store)
+  return cost
+end
+
+local function compare_large(bench, title, words)
+  local base, large = run_large(bench, words, 100), run_large(bench, words, 1000)
+  bench.report({ group = "growth", unit = "s", name = title .. ", 1,000 nodes, CPU",
+    figure = large.cpu_s })
+  for _, kind in ipairs({ { "cpu_s", "CPU" }, { "rss_kb", "memory" } }) do
+    bench.report({ group = "growth", unit = "times", target = 1 / AIM,
+      name = ("%s, from 100 nodes, %s"):format(title, kind[2]),
+      figure = large[kind[1]] / base[kind[1]], baseline = large.messages / base.messages })
+  end
+end
+
 function growth.run(bench)
+  for _, case in ipairs(LARGE) do
+    if bench.wants("growth to 1,000 nodes of " .. case[1]) then
+      compare_large(bench, case[1], case[2])
+    end
+  end
   for _, case in ipairs(SCRIPTS) do
     if bench.wants("growth of " .. case[1]) then
       local base = run(bench, case)

@@ -1,3 +1,4 @@
+-- #slow
 -- scripts/test, with stand-ins for test programs.
 
 local shell = dofile("tests/helpers/shell.lua")

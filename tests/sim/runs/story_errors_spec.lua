@@ -61,8 +61,13 @@ describe("the story of a script error", function()
   end)
 
   it("keeps the step that raises when only the last steps of a very long run fit", function()
-    local events = explain('node.after(0.2, function() error("oops") end)\n' .. ECHO:format("")
-      .. "node.spawn(function()\n" .. ("node.sleep(0.01) count = count + 1\n"):rep(150) .. "end)")
+    local function explain_error_at(seconds)
+      return explain(('node.after(%g, function() error("oops") end)\n'):format(seconds)
+        .. ECHO:format("") .. "node.spawn(function()\n"
+        .. ("node.sleep(0.01) count = count + 1\n"):rep(150) .. "end)")
+    end
+    assert_one_time(explain_error_at(0.2))
+    local events = explain_error_at(1.6)
     assert.matches("very long", events[#events].text)
     assert_one_time(events)
   end)

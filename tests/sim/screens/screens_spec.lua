@@ -9,8 +9,7 @@ local lists = require "sim.base.lists"
 local workloads = require "sim.workloads"
 
 local FOLDER = "tests/sim/screens/recorded/"
-local QUICK = { echo_passes = true, echo_wrong = true, read_raises = true, long_error = true,
-  counter_lost_update = true }
+local QUICK = { echo_passes = true, read_raises = true }
 
 -- These take seconds. Cheaper files try the same commands at other widths in the landing check.
 local COSTLY = { broadcast_storm = true, broadcast_passes = true, broadcast_edited = true,
