@@ -140,21 +140,6 @@ local function worth_a_wait(run, findings)
   return not has_waited and lacks.values(run, first) and lists.filter(findings, lacks.may_be) or nil
 end
 
---- Waits for the values that a run with --recovery lacks, before its probes. See sim.CheckSteps.
----@param run sim.Driver
----@return boolean
-function late_values.attempt(run)
-  if not (run.opts.engine.is_virtual and (run.rules.final or run.contents)) then
-    return true
-  end
-  run.checked = run.checked or results.check_workload(run)
-  local view = setmetatable({ results = { workload = run.checked.result } }, { __index = run })
-  view.stale_reads = stale.blame(run.cluster.stale_answers or {}, view)
-  local lacking = worth_a_wait(view, lacks_in(run, run.checked))
-  run.lateness = lacking and wait(run, run.checked, lacking)
-  return true
-end
-
 -- Describes the first uncaught error in the nodes' logs.
 ---@param run sim.Driver
 ---@return string?
@@ -166,6 +151,23 @@ local function script_error(run)
     end
   end
   return nil
+end
+
+--- Waits for the values that a run with --recovery lacks, before its probes. A run with a script
+--- error has failed in any case, so it does not wait. See sim.CheckSteps.
+---@param run sim.Driver
+---@return boolean
+function late_values.attempt(run)
+  if not (run.opts.engine.is_virtual and (run.rules.final or run.contents))
+    or script_error(run) then
+    return true
+  end
+  run.checked = run.checked or results.check_workload(run)
+  local view = setmetatable({ results = { workload = run.checked.result } }, { __index = run })
+  view.stale_reads = stale.blame(run.cluster.stale_answers or {}, view)
+  local lacking = worth_a_wait(view, lacks_in(run, run.checked))
+  run.lateness = lacking and wait(run, run.checked, lacking)
+  return true
 end
 
 --- Waits for the values that a judged run lacks, and sets `run.lateness`. The run's record stays
