@@ -42,7 +42,7 @@ end
 ci.junit = { name = "junit", takes = "FILE", parse = file_to_write, shown = "none",
   is_neutral = true, help = "Also write the results as JUnit XML" }
 ci.markdown = { name = "markdown", takes = "FILE", parse = file_to_write, shown = "none",
-  is_neutral = true, help = "Also write the results as a Markdown table" }
+  is_neutral = true, help = "Also write the results as Markdown" }
 
 --- Writes the files that the options ask for. Raises a failure if it cannot.
 ---@param opts {junit: string?, markdown: string?}

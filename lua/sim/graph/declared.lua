@@ -177,8 +177,8 @@ function declared.read_files(cluster, regions)
   end)
 end
 
---- Builds the scripts' built-in graph once, if the cluster is large. Otherwise the work of each node
---- would grow with the size of the cluster. A node finds its part of `total` without that work.
+--- Builds the scripts' built-in graph once, if the cluster is large. Otherwise the work of each
+--- node would grow with the size of the cluster. A node finds its part of `total` without that.
 ---@param cluster table see sim.run.cluster
 ---@return {name: string, parts: table<string, hearsay.gossip.graph.Part>}?
 function declared.built_in(cluster)
