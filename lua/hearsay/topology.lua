@@ -178,7 +178,7 @@ end
 --
 -- It begins with a ring in which each node is linked to its nearest nodes. Then it swaps the ends
 -- of random pairs of edges: a-b and c-d become a-d and c-b. It skips a swap that would double an
--- edge or split the graph. O(edges x edges) at worst, so it suits hundreds of nodes.
+-- edge or split the graph. That check takes about sqrt(n) steps a swap, or n at degree 2.
 -- @tparam {string,...} ids node ids
 -- @tparam integer degree neighbours of each node: below n, and at least 2 if n > 2; degree times n
 --   must be even

@@ -28,6 +28,9 @@ local CHANGES <const> = "hearsay.changes" -- the field of on_change; plain names
 
 local checked_id -- the last name that was checked, so that further calls with it cost nothing
 
+-- The value of each counter, if it is known, so that `add` need not sum all replicas.
+local sums = setmetatable({}, { __mode = "k" })
+
 --- Makes a counter at 0.
 -- @treturn g_counter
 function g_counter.new(...)
@@ -58,6 +61,7 @@ local function add(self, id, delta)
   if delta > 0 then
     names.note_count(self, id, count)
     counts[id] = count
+    sums[self] = value + delta -- `value` has made this entry, so this needs no memory
   end
   if self[CHANGES] then
     self[CHANGES]:report(value + delta, value)
@@ -92,13 +96,18 @@ end
 -- @treturn[2] err abort if the sum does not fit 64 bits. Replicas that could not hear of each other
 --   may have accepted too much
 function GCounter:value()
-  local sum = 0
+  local sum = sums[self]
+  if sum then
+    return sum
+  end
+  sum = 0
   for _, count in next, self.vector.counts do
     if count > math.maxinteger - sum then
       return nil, errors.new("abort", "the sum of all replicas does not fit 64 bits")
     end
     sum = sum + count
   end
+  sums[self] = sum
   return sum
 end
 
@@ -128,6 +137,7 @@ function GCounter:merge(state)
     return nil, err
   end
   local old = self[CHANGES] and self:value()
+  sums[self] = nil
   local is_changed = self.vector:merge(state)
   if self[CHANGES] then
     self[CHANGES]:report(self:value(), old)

@@ -1,23 +1,28 @@
 --- The edges of a random connected regular graph, for topology.random_regular.
 -- @module hearsay.topology.regular_graph
 
---- Whether there is a path between two nodes.
+--- Whether there is a path between two different nodes. It searches from both in turn, so in a
+--- random graph it visits only about the square root of the number of nodes.
 ---@param rows table<integer, true?>[] the neighbours of each node
 ---@param from integer
 ---@param to integer
 ---@return boolean
 local function reaches(rows, from, to)
-  local is_seen, queue = { [from] = true }, { from }
-  for _, i in ipairs(queue) do
-    if i == to then
-      return true
-    end
-    for j in pairs(rows[i]) do -- the order does not change the result
-      if not is_seen[j] then
-        is_seen[j] = true
-        queue[#queue + 1] = j
+  local near = { frontier = { from }, has = { [from] = true } }
+  local far = { frontier = { to }, has = { [to] = true } }
+  while near.frontier[1] do
+    local frontier = {}
+    for _, i in ipairs(near.frontier) do
+      for j in pairs(rows[i]) do -- the order does not change the result
+        if far.has[j] then
+          return true
+        elseif not near.has[j] then
+          near.has[j], frontier[#frontier + 1] = true, j
+        end
       end
     end
+    near.frontier = frontier
+    near, far = far, near
   end
   return false
 end

@@ -85,7 +85,7 @@ function topology.hypercube(ids) end
 ---
 ---It begins with a ring in which each node is linked to its nearest nodes. Then it swaps the ends
 ---of random pairs of edges: a-b and c-d become a-d and c-b. It skips a swap that would double an
----edge or split the graph. O(edges x edges) at worst, so it suits hundreds of nodes.
+---edge or split the graph. That check takes about sqrt(n) steps a swap, or n at degree 2.
 ---
 ---Raises if there is no such graph
 ---@param ids string[] node ids

@@ -74,6 +74,25 @@ describe("the work of a node is about the same in a cluster of four times the si
   end
 end)
 
+describe("a counter's add", function()
+  for _, name in ipairs({ "g_counter", "pn_counter" }) do
+    it("costs the same however many replicas have changed a " .. name, function()
+      local function instructions(replicas)
+        local counter, count = require("hearsay.crdt." .. name).new(), 0
+        for _, id in ipairs(ids_of(replicas)) do
+          counter:add(id, 1)
+        end
+        local task = coroutine.create(function() counter:add("n0", 1) end)
+        debug.sethook(task, function() count = count + 1 end, "", 1)
+        assert(coroutine.resume(task))
+        assert.equal(replicas + 1, counter:value())
+        return count
+      end
+      assert.equal(instructions(10), instructions(1000))
+    end)
+  end
+end)
+
 describe("a large cluster has the same graph and the same hops as its real nodes, for", function()
   for _, name in ipairs({ "small-world:4:0.1", "given" }) do
     it(name .. " #full", function()
