@@ -87,6 +87,9 @@ end
 
 --- Makes untrusted text safe for a terminal: replaces control characters and invalid UTF-8 by "?".
 function layout.clean(text)
+  if text:find("^[ -~]*$") then -- most texts are printable ASCII, and one pass shows that
+    return text
+  end
   text = text:gsub("%c", "?"):gsub("\xc2[\x80-\x9f]", "?")
   text = text:gsub("\xe2\x80[\xaa-\xae]", "?"):gsub("\xe2\x81[\xa6-\xa9]", "?") -- bidi controls
   return utf8.len(text) and text or (text:gsub("[\x80-\xff]", "?"))

@@ -18,6 +18,7 @@ local lists = require "sim.base.lists"
 local pages = require "sim.show.page"
 local planned = require "sim.record.planned"
 local provenance = require "sim.run.provenance"
+local reads = require "sim.base.reads"
 local recording = require "sim.run.recording"
 local reloads = require "sim.diagnosis.reloads"
 local runner = require "sim.run.runner"
@@ -82,8 +83,19 @@ local function text_of(v)
   return v == nil and "" or " " .. value.text(v)
 end
 
+-- The result of an operation, or enough of a long list to fill `columns`. The reads of a set grow
+-- with the run, so encoding all of them would take time in proportion to its square.
+local function result_text(op, columns)
+  if not columns or (reads.count(op) or 0) <= columns then
+    return text_of(op.result)
+  elseif reads.text(op) then -- it has only integers, so each byte is a column
+    return " " .. reads.text(op):sub(1, columns)
+  end
+  return text_of(table.move(reads.values(op), 1, columns, 1, {}))
+end
+
 -- Operations, faults, and trials of `save` and `load`.
-local function each_event(run, say, say_outcome)
+local function each_event(run, columns, say, say_outcome)
   for _, fault in ipairs(run.faults) do
     local name = ("fault %d, %s: %s"):format(fault.number, fault.fault, fault.text)
     say(fault.from_us, "yellow", name .. " begins")
@@ -100,7 +112,7 @@ local function each_event(run, say, say_outcome)
       say(op.invoke_us, "bold", ("%s asks %s: %s%s"):format(who, op.node, op.f, text_of(op.value)))
       if op.complete_us then
         say_outcome(op.complete_us, "bold", ("%s gets %s: %s%s"):format(who, op.outcome, op.f,
-          op.error and " " .. op.error.text or text_of(op.result)))
+          op.error and " " .. op.error.text or result_text(op, columns)))
       end
     end
   end
@@ -132,24 +144,28 @@ end
 
 -- Messages between nodes and services. Client messages already appear as operations.
 local function each_message(run, style, add)
-  local journal = run.journal
-  local lost = drops.read(run)
-  for id in journal:gmatch('"event":"recv","id":(%d+)') do
-    lost[tonumber(id)] = nil -- a copy of it has arrived
-  end
-  for line in journal:gmatch("[^\n]+") do
+  local lost, steps = drops.read(run), {}
+  for line in run.journal:gmatch("[^\n]+") do
     local step = value.decode(line)
-    local src, dest = step.message.src, step.message.dest
-    local text = line:match('"message":(.*)}$')
-    if run.opts.engine.server then
-      text = without_kernel(step.message)
+    local message = step.message
+    if step.event == "recv" then
+      lost[step.id] = nil -- a copy of it has arrived
     end
-    if text and not src:find("^c%d") and not dest:find("^c%d") then
-      local direction = step.event == "recv" and "in" or lost[step.id] and "lost" or "out"
-      local who = format.pad(format.clean(direction == "in" and dest or src), 6)
-      add(step.time, who .. " " .. trace.format(direction, text,
-        { columns = style.columns, used = TIME + #who + 1, color = style.color }))
+    if not message.src:find("^c%d") and not message.dest:find("^c%d") then
+      step.node, step.message = step.event == "recv" and message.dest or message.src, nil
+      if run.opts.engine.server then
+        step.text = without_kernel(message)
+      else
+        step.text = line:match('"message":(.*)}$')
+      end
+      steps[#steps + 1] = step.text and step
     end
+  end
+  for _, step in ipairs(steps) do
+    local direction = step.event == "recv" and "in" or lost[step.id] and "lost" or "out"
+    local who = format.pad(format.clean(step.node), 6)
+    add(step.time, who .. " " .. trace.format(direction, step.text,
+      { columns = style.columns, used = TIME + #who + 1, color = style.color }))
   end
 end
 
@@ -194,7 +210,7 @@ local function steps_of(run, style, until_us, script_steps)
   end
   if script_steps then
     local outcomes = {} -- they follow the steps of their instant
-    each_event(run, say, function(...) table.insert(outcomes, { ... }) end)
+    each_event(run, style.columns, say, function(...) table.insert(outcomes, { ... }) end)
     for _, step in ipairs(script_steps) do
       step.lines[1] = cut(step.lines[1])
       add(step.time_us, table.concat(step.lines, "\n" .. (" "):rep(TIME)))
@@ -203,7 +219,7 @@ local function steps_of(run, style, until_us, script_steps)
       say(table.unpack(outcome))
     end
   else
-    each_event(run, say, say)
+    each_event(run, style.columns, say, say)
     each_message(run, style, function(time_us, text)
       add(time_us - run.start_us, text)
     end)

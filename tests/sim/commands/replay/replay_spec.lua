@@ -53,6 +53,17 @@ describe("./sim replay", function()
     assert.is_true(count("partition:") > 0 and count("kill:") > 0)
   end)
 
+  it("begins a cut read of a large set as the whole one begins", function()
+    local run = "challenges/broadcast_3a.lua --node-count 1 --rate 1000 --time-limit 3"
+    local function last_read(options)
+      local out = sh:run("./sim replay " .. run .. options).out
+      return out:sub(-20000):match(".*gets ok: read ([^\n]*)")
+    end
+    local cut, whole = last_read(""), last_read(" --full")
+    assert.is_true(#json.decode(whole) > require("sim.base.reads").LONG and #cut > 60)
+    assert.equal(whole:sub(1, #cut - 2) .. "..", cut)
+  end)
+
   it("cuts lines to 120 columns without a terminal, unless --full is given", function()
     local cut = sh:run("./sim replay --color always --fault-windows 2 " .. OPTIONS).out
     assert.matches("\27%[1mclient", cut)
