@@ -361,15 +361,28 @@ local function put_in_order(history)
   return history
 end
 
+-- Iterates over the lines of a text. It gives each line's number, the line without its newline, and
+-- whether it had one. On the long lines of a set's reads this is much faster than a pattern.
+local function each_line(content)
+  local number, from = 0, 1
+  return function()
+    if from <= #content then
+      local newline = content:find("\n", from, true) or #content + 1
+      local line = content:sub(from, newline - 1)
+      number, from = number + 1, newline + 1
+      return number, line, newline <= #content
+    end
+  end
+end
+
 --- Reads history.jsonl: the operations of a workload, see sim.checkers.
 function store.history(encoded, name)
-  local workload, history, number = workloads.get(name), {}, 0
+  local workload, history = workloads.get(name), {}
   local keep = workload.spreads and reads.keeper() or function() end
-  for line, ending in encoded:gmatch("([^\n]*)(\n?)") do
-    number = number + 1
+  for number, line, is_ended in each_line(encoded) do
     if line:find("%S") then
       local op, why = decode(line, OPERATION)
-      if ending == "" and value.decode(line) == nil then
+      if not is_ended and value.decode(line) == nil then
         return nil, "history.jsonl: cut off: its last line is not complete"
       end
       why = why or wrong_order(op) or workloads.fault(workload, op)
@@ -386,9 +399,8 @@ end
 -- Returns the journal without blank lines, or nil and which line is not JSON. Takes a second for
 -- 100,000 messages.
 local function check_messages(journal)
-  local number, lines = 0, {}
-  for line in journal:gmatch("([^\n]*)\n?") do
-    number = number + 1
+  local lines = {}
+  for number, line in each_line(journal) do
     if line:find("%S") then
       local event, why = value.decode(line)
       if event == nil then
