@@ -72,8 +72,8 @@ end
 assert(os.execute("mkdir -p " .. bench.folder))
 print((LINE:format("", "ours", "baseline", "times", "unit", "aim", "")))
 for _, group in ipairs({ "processes", "codec", "stores", "disk_logs", "simulation", "scale",
-  "flood", "graphs", "growth", "repair", "map", "native", "servers", "live", "raft", "busy_kafka",
-  "overload" }) do
+  "flood", "graphs", "check", "growth", "repair", "map", "native", "servers", "live", "raft",
+  "busy_kafka", "overload" }) do
   require(group).run(bench)
 end
 
