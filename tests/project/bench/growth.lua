@@ -37,7 +37,7 @@ end
 
 local LARGE = {
   { "3e", "broadcast_3e.lua" }, { "batch", "broadcast_3d.lua policy=batch topology=random:4" },
-  { "the counter", "g_counter_4.lua -w g-counter" },
+  { "the counter", "g_counter_4.lua -w g-counter --quiet-time 40" },
 }
 
 -- Returns the processor time, the memory and the number of messages of a large cluster.
