@@ -193,8 +193,8 @@ end
 
 --- Runs several specs, if the arguments name nothing else.
 function test.shortcut(args)
-  local paths, busteds = busted.find(args, option_table.describes_run(args))
-  return paths and busted.run(paths, busteds or {})
+  local paths, named, options = busted.find(args, option_table.describes_run(args))
+  return paths and busted.run_found(paths, named or {}, options or {})
 end
 
 function test.why_unused(opts, name)

@@ -5,6 +5,7 @@ local coverage = require "sim.program.coverage"
 local escape = require "sim.base.escape"
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
+local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local probe = require "sim.program.probe"
@@ -90,22 +91,22 @@ end
 ---@param words string[]
 ---@param describes_run boolean whether the words include an option of a run
 ---@return string[]? paths # the specs; nil if the command line is not of this kind
----@return string[]? args # the arguments for busted
+---@return string[]? named # the words that name the specs and folders
+---@return string[]? options # busted's options
 function busted.find(words, describes_run)
   if words[1] == ".busted" and (words[2] or "--") == "--" then
-    return {}, { table.unpack(words, 3) }
+    return {}, {}, { table.unpack(words, 3) }
   end
-  local paths, args, at = {}, {}, 1
+  local paths, named, at = {}, {}, 1
   while words[at] and not words[at]:find("^%-") do
     local word = words[at]:gsub("(.)/+$", "%1")
-    local is_folder = system.is_folder(word)
-    local found = is_folder and spec_files.below(word)
+    local found = system.is_folder(word) and spec_files.below(word)
       or (words[2] and system.is_file(word) and busted.is_spec(word, {})) and { word } or {}
     if not found[1] then
       return nil
     end
     lists.append(paths, found)
-    lists.append(args, { word, table.unpack(is_folder and spec_files.options_of(word) or {}) })
+    table.insert(named, word)
     at = at + 1
   end
   local has_options = (words[at] or "--") ~= "--"
@@ -115,7 +116,7 @@ function busted.find(words, describes_run)
   end
   failure.need(not has_options,
     ("%s: specs take only busted's options, after --"):format(words[at]), failure.BAD_OPTIONS)
-  return paths, lists.append(args, { table.unpack(words, at + 1) })
+  return paths, named, { table.unpack(words, at + 1) }
 end
 
 local SETTINGS = [[
@@ -190,6 +191,43 @@ function busted.run(paths, args)
   require("busted.runner")({ standalone = false })
   list_inputs()
   return 0
+end
+
+-- Runs `test` for some specs in a process of its own, in another working folder.
+---@param folder string
+---@param named string[]
+---@param options string[]
+---@return boolean has_passed
+local function run_in(folder, named, options)
+  local words = lists.append(lists.append(assert(program.words("sim")), { "test" }), named)
+  lists.append(lists.append(words, { "--" }), options)
+  -- The child writes to our own output. Unlike os.execute, io.popen lets Ctrl-C reach us too.
+  local child = failure.need(io.popen(("CDPATH= cd -- %s && exec %s"):format(kinds.quote(folder),
+    escape.command(words)), "w"))
+  local has_passed = child:close()
+  spec_inputs.adopt(folder)
+  return has_passed == true
+end
+
+--- Runs what `busted.find` has found. A folder with a .busted file is a project of its own. That
+--- file and its specs have paths from that folder, so they run there.
+---@param paths string[]
+---@param named string[]
+---@param options string[]
+---@return integer status
+function busted.run_found(paths, named, options)
+  local projects, others = {}, {}
+  for _, word in ipairs(named) do
+    table.insert(word ~= "." and system.is_file(word .. "/.busted") and projects or others, word)
+  end
+  if not projects[1] then
+    return busted.run(paths, lists.append(others, options))
+  end
+  local has_passed = not others[1] or run_in(".", others, options)
+  for _, folder in ipairs(projects) do
+    has_passed = machine.wait(0) and run_in(folder, { "." }, options) and has_passed
+  end
+  return has_passed and 0 or 1
 end
 
 return busted

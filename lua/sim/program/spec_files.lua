@@ -76,20 +76,6 @@ local function patterns_of(settings, option)
   return type(found) == "table" and found or { found }
 end
 
---- Returns the options that make busted use the patterns in a folder's own .busted file. Busted
---- itself reads only that of the working folder.
----@param folder string
----@return string[]
-function spec_files.options_of(folder)
-  local words, settings = {}, folder ~= "." and settings_in(folder) or {}
-  for _, option in ipairs({ "pattern", "exclude-pattern" }) do
-    lists.append(words, lists.map(patterns_of(settings, option), function(pattern)
-      return ("--%s=%s"):format(option, pattern)
-    end))
-  end
-  return words
-end
-
 --- Lists the Lua files that busted would run in a folder: those whose names match the `pattern` in
 --- .busted, or else contain "_spec". Like busted, it skips only hidden files and folders.
 ---@param folder string

@@ -46,4 +46,24 @@ function spec_inputs.record()
   end
 end
 
+local adopted = { all = json.array(), changed = json.array() }
+
+--- Rewrites the list after a child process has written it, so that it has the files of all children
+--- so far, with paths from our own working folder.
+---@param folder string the working folder of the child
+function spec_inputs.adopt(folder)
+  local list = os.getenv(spec_inputs.VARIABLE)
+  local read = list and json.decode(system.read(list) or "")
+  if not (list and read) then
+    return
+  end
+  for key, paths in pairs(read.is_adopted and {} or adopted) do
+    lists.append(paths, lists.map(read[key], function(path)
+      return (folder == "." or path:find("^/")) and path or folder .. "/" .. path
+    end))
+  end
+  system.write(list, json.encode({ all = adopted.all, changed = adopted.changed,
+    is_adopted = true }))
+end
+
 return spec_inputs

@@ -69,6 +69,26 @@ describe("a spec that is given to test", function()
     assert.matches("the specs in . do not run", ran.err, 1, true)
   end)
 
+  it("gets all settings of its folder's .busted, and none of the working folder's", function()
+    local own = shell.open(finally)
+    own:run("mkdir -p quick/src quick/deep whole", { cwd = own.folder })
+    local slow = 'it("fails #slow", function() assert.equal(1, 2) end)\n'
+    own:write(".busted", 'return { default = { ["exclude-tags"] = "slow" } }')
+    own:write("quick/.busted",
+      'return { default = { ["exclude-tags"] = "slow", recursive = false, lpath = "src/?.lua" } }')
+    own:write("quick/src/seven.lua", "return 7")
+    own:write("quick/a_spec.lua",
+      slow .. 'it("passes", function() assert.equal(7, (require "seven")) end)')
+    own:write("quick/deep/a_spec.lua", 'error("too deep")')
+    own:write("whole/.busted", "return { default = {} }")
+    own:write("whole/a_spec.lua", slow)
+    for words, status in pairs({ quick = 0, whole = 1, ["whole quick"] = 1,
+      ["quick whole/a_spec.lua"] = 0 }) do
+      local ran = own:run(own.root .. "/sim test " .. words, { cwd = own.folder })
+      assert.equal(status, ran.status, words .. ran.out .. ran.err)
+    end
+  end)
+
   it("runs from .busted with the hearsay in the PATH, if the executable has moved", function()
     local own = shell.open(finally)
     own:run(own.root .. "/sim new 3b", { cwd = own.folder })
