@@ -17,8 +17,8 @@
 --
 -- Run it with `./sim test my_spec.lua`. Nothing here waits for real time, and
 -- the same seed gives the same run. Functions raise if the cluster itself fails. They also raise if
--- a node breaks a fact, has an error in a handler or timer, or refuses a message of another node,
--- unless `strict` is false.
+-- a node breaks a fact, has an error in a handler or timer, refuses a message of another node,
+-- answers a request twice, or sends a service a request that it lacks, unless `strict` is false.
 -- @module hearsay.testing
 
 local c_module = require "sim.program.c_module"
@@ -140,6 +140,7 @@ local function why_too_large(command, options)
 end
 
 local function new_cluster(command, options)
+  local incidents = {} -- the first of each kind
   local cluster, message = clusters.new({
     command = command,
     nodes = options.nodes, seed = options.seed or 1,
@@ -152,7 +153,13 @@ local function new_cluster(command, options)
     max_line = options.max_line,
     disk = options.disk,
     lenient = true, -- a node may answer after its caller has timed out
+    note = function(incident)
+      incidents[incident.kind] = incidents[incident.kind] or incident
+    end,
   })
+  if cluster then
+    cluster.first_incidents = incidents
+  end
   return cluster, not cluster and why_c_module(command) or message
 end
 
@@ -196,6 +203,9 @@ local function fail(text)
   error(text, 0)
 end
 
+-- The incidents of a cluster that prove a bug, as in sim.verdict.detect.defects.
+local DEFECTS = { "second reply", "unknown request" }
+
 -- Reports what has gone wrong in the nodes since the last call.
 local function check(self)
   if not self.is_strict then
@@ -210,6 +220,13 @@ local function check(self)
   if refusal then
     self.has_refused = true
     self.on_mistake(refusal.node .. ": " .. refusals.describe(refusal))
+  end
+  for _, kind in ipairs(DEFECTS) do
+    local incident = self.cluster.first_incidents[kind]
+    if incident and not self.is_excused[kind] then
+      self.is_excused[kind] = true -- it is reported once
+      self.on_mistake(incident.node .. ": " .. format.clean(incident.text))
+    end
   end
   local ignored = not self.has_warned.ignored and spec_hints.ignored_node(self.cluster)
   if ignored then
@@ -385,8 +402,9 @@ end
 --   `service` of sim.workloads
 -- @tparam[opt=true] boolean options.init false leaves it to the test
 -- @tparam[opt=true] boolean options.strict a broken fact (node.claim, node.always), an uncaught
---   error in a handler or timer, or a node's message without a handler or a declared field fails
---   the test. false is for a test that expects such errors
+--   error in a handler or timer, a node's message without a handler or a declared field, a second
+--   reply to a client, or a request that a built-in service lacks fails the test. false is for a
+--   test that expects such errors
 -- @treturn nodes `ids`, and the methods below. `services` has the `state` of each declared service,
 --   and the messages that it has `received`, under the service's name
 function testing.start(script, options)
@@ -418,6 +436,7 @@ function testing.start(script, options)
     is_strict = options.strict ~= false,
     on_mistake = fail, -- gets the text of a node's mistake; the console only prints it
     has_warned = {}, checked_bytes = {}, -- of each node's log
+    is_excused = {}, -- the kinds of incidents that no longer fail the test
     uncaught = {}, -- how many errors of each node were reported
   }, Nodes)
   self.world:journal() -- turns it on
@@ -465,14 +484,17 @@ function Nodes:ask(id, body, timeout)
   check_ids(self, "nodes:ask", { id })
   local client, reply, err = self.cluster:client(), nil, nil
   local _ <close> = scope.on_exit(function() -- also after an error, or its time-out would end a run
-    client:cancel()
-    client:close()
+    if client.is_waiting or client.given_up then -- otherwise it stays, to notice a second reply
+      client:cancel()
+      client:close()
+    end
   end)
   client:request(id, note_request(self, body), timeout or 5, function(...)
     reply, err = ...
     self.world:stop()
   end)
   self:run(timeout or 5)
+  self:run(0) -- a second reply may follow at the same instant
   if err and err.cause and err.cause.kind ~= "ignored" then -- an ignored node has its own hint
     self.why_unanswered = format.clean(("%s: %s"):format(err.text, err.cause.text))
   end
@@ -600,6 +622,7 @@ end
 -- @tparam[opt] string message_type as for `drop`
 -- @treturn integer the hold
 function Nodes:hold_copy(src, dest, message_type, ...)
+  self.is_excused["second reply"] = true -- the copy may be that of a forwarded request
   return catch(self, "nodes:hold_copy", "copy", src, dest, message_type, ...)
 end
 

@@ -103,6 +103,25 @@ local function collect_race(run, id, log)
   end
 end
 
+-- Records the errors in a node's log. An error that was handled only gets a remark, and so does any
+-- error of a real server. If we cannot tell whether a program has handled it, it leaves a doubt.
+---@param run sim.Run
+---@param id string
+---@param first string
+---@param count integer
+local function collect_errors(run, id, first, count)
+  local is_server = run.opts.engine.server ~= nil
+  if not is_server and (run.problems[1] or script_errors.is_proven(run, id)) then
+    script_errors.add(run, id, first, count)
+  elseif is_server or run.layout:engine_of(id).is_script then
+    warnings.add(run.warnings, "logged errors", id, nil, first, count)
+  else
+    incidents.add(run, { kind = "traceback", node = id, text = first, count = count,
+      summary = id .. " logged an error, which it may have handled",
+      excerpt = crashes.excerpt(run.world:unexcused_log(id)) })
+  end
+end
+
 -- Adds the warnings and incidents that come from the nodes' logs and the world's records. Examples
 -- are errors in a log, a message storm that did not end the run, and a full journal.
 ---@param run sim.Run
@@ -118,13 +137,8 @@ local function collect_warnings(run)
   for _, id in ipairs(run.opts.nodes) do
     local log = world:log(id)
     local count, first = crashes.find(world:unexcused_log(id))
-    -- An error that may have been handled only gets a remark. That is any error of a real server.
-    local has_ended_run = run.problems[1] ~= nil
-    if count > 0 and (run.opts.engine.server
-      or not (has_ended_run or script_errors.is_proven(run, id))) then
-      warnings.add(list, "logged errors", id, nil, first, count)
-    elseif count > 0 then
-      script_errors.add(run, id, assert(first), count)
+    if first then
+      collect_errors(run, id, first, count)
     end
     collect_race(run, id, log)
     local own = log:find(OWN_WARNING, 1, true) and log:match(OWN_WARNING .. "([^\r\n]+)")

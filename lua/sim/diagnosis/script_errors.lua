@@ -4,7 +4,6 @@ local crashes = require "sim.program.crashes"
 local format = require "sim.base.format"
 local incidents = require "sim.record.incidents"
 local lists = require "sim.base.lists"
-local undisturbed = require "sim.diagnosis.undisturbed"
 
 local script_errors = {}
 
@@ -58,7 +57,7 @@ end
 
 --- Whether the errors in a node's log are sure to be bugs, since a correct program may also log an
 --- error that it has caught. For a script, the core knows. For another program, the proof is that
---- its runtime says so, or that a client got error 13 from it, or no reply before any fault.
+--- its runtime says so.
 ---@param run sim.Run a run whose world has not been closed yet
 ---@param id string
 ---@return boolean
@@ -66,12 +65,7 @@ function script_errors.is_proven(run, id)
   if run.layout:engine_of(id).is_script then
     return run.world:activity(id).uncaught > 0
   end
-  local harmed = lists.find(run.history, function(op)
-    local name = op.node == id and op.error and op.error.name
-    return name == "crash"
-      or name == "timeout" and undisturbed(run, 0, op.complete_us or math.huge)
-  end)
-  return harmed ~= nil or crashes.says_uncaught(run.world:unexcused_log(id))
+  return crashes.says_uncaught(run.world:unexcused_log(id))
 end
 
 --- Records the errors in the log of one node.

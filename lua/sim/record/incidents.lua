@@ -12,6 +12,7 @@ local warnings = require "sim.base.warnings"
 
 ---@alias sim.IncidentKind
 ---| "script error" # a node logged an uncaught error
+---| "traceback" # a program logged an error, which it may have caught
 ---| "broken fact"
 ---| "different graphs" # the nodes disagree about the links of their graph
 ---| "disconnected graph" # the script's graph has separate parts; this leads to no finding
@@ -60,6 +61,7 @@ incidents.LABELS = {
   ["unknown request"] = "unknown requests", ["degraded"] = "degraded", ["limit"] = "limit",
   ["different commits"] = "different commits", ["data race"] = "data races",
   ["disconnected graph"] = "disconnected graph", ["census failed"] = "census failed",
+  ["traceback"] = "tracebacks",
 }
 
 local text, integer = schema.text, schema.integer

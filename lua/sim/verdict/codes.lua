@@ -37,6 +37,7 @@
 ---| "graph fails"
 ---| "different commits"
 ---| "data race"
+---| "traceback"
 ---| "no handler"
 ---| "bad field"
 ---| "endless retries"
@@ -181,6 +182,8 @@ return {
     meaning = "under `--converge`, a kafka node lacks a committed offset before the final polls" },
   { code = "data race", class = "violation", mark = "DOUBT", traits = { "incident" },
     meaning = "Go's race detector wrote a report to a node's log" },
+  { code = "traceback", class = "violation", mark = "DOUBT", traits = { "incident" },
+    meaning = "a program that is not a script logged an error, which it may have caught" },
   { code = "no handler", class = "violation", mark = "DOUBT", traits = { "incident" },
     meaning = "a script had no handler for a message of a node" },
   { code = "bad field", class = "violation", mark = "DOUBT", traits = { "incident" },

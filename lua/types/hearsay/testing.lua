@@ -20,8 +20,8 @@
 ---
 ---Run it with `hearsay test my_spec.lua`. Nothing here waits for real time, and
 ---the same seed gives the same run. Functions raise if the cluster itself fails. They also raise if
----a node breaks a fact, has an error in a handler or timer, or refuses a message of another node,
----unless `strict` is false.
+---a node breaks a fact, has an error in a handler or timer, refuses a message of another node,
+---answers a request twice, or sends a service a request that it lacks, unless `strict` is false.
 ---@class hearsay.testing
 local testing = {}
 
@@ -51,7 +51,7 @@ function testing.load(script, options) end
 ---@field disk? boolean (default false) sets `node.has_disk`, as on real machines, so that scripts store their data by default. `log.open` works without it too
 ---@field services? table a list of services that the nodes can call, each from `service` of sim.workloads
 ---@field init? boolean (default true) false leaves it to the test
----@field strict? boolean (default true) a broken fact (node.claim, node.always), an uncaught error in a handler or timer, or a node's message without a handler or a declared field fails the test. false is for a test that expects such errors
+---@field strict? boolean (default true) a broken fact (node.claim, node.always), an uncaught error in a handler or timer, a node's message without a handler or a declared field, a second reply to a client, or a request that a built-in service lacks fails the test. false is for a test that expects such errors
 
 ---Starts a cluster and initialises it.
 ---@param script string its source, or its path

@@ -15,7 +15,7 @@ local REMARKS = { "idle faults", "lower rate", "checks off", "logged errors", "l
 -- The remarks that say that a run tested less than was asked for, which no failure needs.
 local SHORTFALLS = { "idle faults", "lower rate" }
 local FROM_LOGS = { "script errors", "logged errors", "restarts", "exits", "crashes",
-  "data races" }
+  "data races", "tracebacks" }
 
 -- Says where and how often a warning occurred.
 ---@param warning sim.Warning

@@ -83,6 +83,7 @@ return {
   ["graph fails"] = { headline = "caveat" },
   ["different commits"] = { topic = "aside" },
   ["data race"] = { next = "none" },
+  ["traceback"] = {},
   ["no handler"] = { topic = "refused message" },
   ["bad field"] = { topic = "refused message" },
   ["endless retries"] = {},

@@ -79,6 +79,23 @@ it("an error that a script returns or raises on purpose is no bug", function()
   assert.same({ 0, "VALID" }, { ran.status, json.decode(ran.out)["verdict-record"].mark })
 end)
 
+it("a second reply or an unknown request to a service fails a spec", function()
+  local testing = require "hearsay.testing"
+  local script = [[local node = require "hearsay"
+    node.on("twice", function(msg)
+      node.reply(msg, { type = "twice_ok" })
+      return { type = "twice_ok" }
+    end)
+    node.on("frob", function()
+      node.rpc("lin-kv", { type = "frob" }, 1)
+      return { type = "frob_ok" }
+    end)]]
+  for kind, text in pairs({ twice = "answered again", frob = "has no request of type" }) do
+    assert.error_matches(function() testing.start(script):ask("n0", { type = kind }) end, text)
+    assert.is_table(testing.start(script, { strict = false }):ask("n0", { type = kind }))
+  end
+end)
+
 describe("the traceback of an error that a program has caught", function()
   local function mark_of(words)
     local ran = sim("test -w echo --time-limit 1 --node-count 1 --no-report --json " .. words)
@@ -101,7 +118,7 @@ describe("the traceback of an error that a program has caught", function()
     assert.equal(0, sim("test caught_spec.lua").status)
   end)
 
-  it("is a bug of another program only with a further proof", function()
+  it("is a bug of another program only if its runtime says so", function()
     sh:write("caught.py", [[
 import json, sys, threading, traceback
 def fail(): raise KeyError("the cache is cold")
@@ -118,7 +135,7 @@ for line in sys.stdin:
         reply = {"type": "error", "code": 13, "in_reply_to": 2}
     print(json.dumps({"src": msg["dest"], "dest": msg["src"], "body": reply}), flush=True)
 ]])
-    for how, mark in pairs({ caught = "VALID", thread = "INVALID", crash = "INVALID" }) do
+    for how, mark in pairs({ caught = "DOUBT", thread = "INVALID", crash = "DOUBT" }) do
       assert.equal(mark, mark_of(("--bin 'python3 caught.py %s' --rate 20"):format(how)), how)
     end
   end)
