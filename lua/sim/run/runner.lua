@@ -138,7 +138,7 @@ end
 -- Returns the record of a run, with its findings and results.
 local function judge(run, checked)
   local record = records.freeze(run)
-  record.wait = run.settled
+  record.wait, record.settling_seconds = run.settled, run.settling_seconds
   record.results, record.details = results.build(record, checked)
   return record
 end
@@ -323,7 +323,7 @@ function runner.run(opts, how)
     how.on_start(world, opts, function() return run end)
   end
   run = new_driver(opts, name, rules, layout, cluster, log)
-  run.without_spread = how.without_spread
+  run.without_spread, run.max_wait = how.without_spread, how.max_wait
   if cluster.servers or opts.recovery and opts.engine.is_virtual then
     run.control = new_control(run, folder)
   end

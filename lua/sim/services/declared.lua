@@ -189,6 +189,34 @@ function declared.snapshot(cluster)
   return cluster.services and copies
 end
 
+--- Whether two snapshots of a service have the same state. A state may have cycles. One with tables
+--- as keys counts as changed.
+---@param a sim.Service
+---@param b sim.Service
+---@return boolean
+function declared.have_same_state(a, b)
+  local partners, open = { [a.state] = b.state }, { a.state }
+  while open[1] do
+    local left = table.remove(open)
+    local right = partners[left]
+    for key in next, right do
+      if rawget(left, key) == nil then
+        return false
+      end
+    end
+    for key, field in next, left do
+      local other = rawget(right, key)
+      if type(field) == "table" and type(other) == "table" and not partners[field] then
+        partners[field] = other
+        table.insert(open, field)
+      elseif not rawequal(partners[field] or field, other) then
+        return false
+      end
+    end
+  end
+  return true
+end
+
 --- Returns the requests that each service has received. A stored run keeps only these, since a
 --- service's state need not be JSON.
 ---@param all table<string, sim.Service>

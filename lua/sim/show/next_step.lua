@@ -12,8 +12,9 @@ local wordings = require "sim.show.account.wordings"
 --- The kind of command to suggest after a run. "story" shrinks the run to show the steps that led
 --- to its failure. "inside" dumps the state of its nodes. "report" opens its report. "watch"
 --- repeats the run whenever the user saves a fix. "pass" runs the program under Go's race detector
---- if that is possible, and otherwise opens the report.
----@alias sim.StepKind "story"|"inside"|"report"|"watch"|"pass"
+--- if that is possible, and otherwise opens the report. "virtual time" repeats a run in real time
+--- with a clock that lets it wait longer.
+---@alias sim.StepKind "story"|"inside"|"report"|"watch"|"pass"|"virtual time"
 
 ---@class (exact) sim.NextStep
 ---@field heading string?
@@ -95,6 +96,8 @@ function next_step.kind(run, decision, items)
     return has_more and "report" or "watch"
   elseif not cause then
     return "pass"
+  elseif cause.code == "unsettled" and run.wait.is_real_time and engine.is_simulated then
+    return "virtual time"
   elseif not (engine.is_virtual and next_step.is_worth_a_look(run)) or run.interrupted then
     return "report"
   elseif engine.server or run.opts.load then
@@ -151,6 +154,10 @@ function next_step.of(kind, opts, where)
     return step_of("See the steps that lead to this", printer.shell_words(opts, form("shrink")))
   elseif kind == "watch" then
     return step_of("To run it again whenever you save", printer.shell_words(opts, form("watch")))
+  elseif kind == "virtual time" then
+    local virtual = description.vary(opts,
+      { ["real-time"] = false, ["virtual-time"] = not opts.program.script })
+    return step_of("To wait until the result is final", printer.shell_words(virtual, form("test")))
   elseif kind == "inside" then
     return next_step.look_inside(opts, where.store)
   elseif kind and where.store then

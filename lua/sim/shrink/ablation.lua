@@ -44,7 +44,8 @@ function ablation.find(trials)
   local found, seeds = json.array(), is_cheap and SEEDS or FEW_SEEDS
   local timed = with_true_times(trials)
   for _, name in ipairs(reach.kinds(trials.run)) do
-    local is_kept, has_passed = trials:try_seeds(scenario.without(trials.best, { name }), seeds)
+    local is_kept, has_passed =
+      trials:try_seeds(scenario.without(trials.best, { name }), seeds, true)
     if is_kept or timed ~= trials.best and trials:try(scenario.without(timed, { name })) then
       return nil
     end

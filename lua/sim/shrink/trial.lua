@@ -36,10 +36,11 @@ end
 --- Runs a test, and judges it.
 ---@param opts sim.Description
 ---@param needs_success boolean whether the run also fails if some kind of operation never succeeds
+---@param max_wait integer? see sim.RunHow
 ---@return sim.Trial
-function trial.run(opts, needs_success)
-  local run, problem = runner.run(opts,
-    { on_start = repetition.record, without_second_chance = not needs_success })
+function trial.run(opts, needs_success, max_wait)
+  local run, problem = runner.run(opts, { on_start = repetition.record,
+    without_second_chance = not needs_success, max_wait = max_wait })
   local _ <close> = run and run.world
   if not run or finding.first({ run.decision.cause }, "cannot judge") then
     return { run = run, problem = problem }

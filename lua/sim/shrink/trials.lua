@@ -7,6 +7,7 @@ local finding = require "sim.verdict.finding"
 local interrupts = require "sim.base.interrupts"
 local printer = require "sim.options.printer"
 local scenario = require "sim.shrink.scenario"
+local timing = require "sim.record.timing"
 local trial = require "sim.shrink.trial"
 local verdicts = require "sim.show.verdict"
 
@@ -114,18 +115,39 @@ local function trimmed(candidate, run)
   })
 end
 
+-- Runs a candidate. If it shows the bug after a short wait, the whole wait must confirm that.
+---@param opts sim.Description
+---@param max_wait integer? see sim.RunHow
+---@return sim.Trial
+---@private
+function Trials:run_candidate(opts, max_wait)
+  local brief = trial.run(opts, self:needs_success(), max_wait)
+  if not (max_wait and brief.work and self:is_bug(brief.found)) then
+    return brief
+  end
+  local whole = trial.run(opts, self:needs_success())
+  whole.work = whole.work and brief.work
+  return whole
+end
+
 --- Runs a scenario, and makes it the best one if it shows the original bug. Raises a failure after
 --- an interrupt.
+---
+--- A user's workload waits long for its outcome, but a candidate only has to fail about as soon as
+--- the best run did.
 ---@param candidate sim.Scenario
+---@param needs_proof boolean? true if a pass will count as proof, and so needs the whole wait
 ---@return boolean is_kept
 ---@return boolean has_passed # true if the run showed no bug at all
-function Trials:try(candidate)
+function Trials:try(candidate, needs_proof)
   local opts = scenario.describe(candidate)
-  local line = table.concat(printer.words(opts), "\0")
+  local seconds = not needs_proof and self.run and self.run.settling_seconds
+  local max_wait = seconds and 2 * seconds + timing.QUIET or nil
+  local line = table.concat(printer.words(opts), "\0") .. (max_wait and "\0brief" or "")
   if self.known[line] ~= nil then
     return false, self.known[line]
   end
-  local tried = trial.run(opts, self:needs_success())
+  local tried = self:run_candidate(opts, max_wait)
   interrupts.raise_if_pending()
   if tried.problem then -- such as too few nodes for those that --faults names
     failure.need(self.run, tried.problem)
@@ -159,12 +181,13 @@ end
 --- Tries a scenario with its own seed and then with others, until one shows the bug.
 ---@param candidate sim.Scenario
 ---@param count integer the maximum number of seeds, including its own
+---@param needs_proof boolean? as for `try`
 ---@return boolean is_kept
 ---@return boolean has_passed # true if the scenario passed with every seed
-function Trials:try_seeds(candidate, count)
+function Trials:try_seeds(candidate, count, needs_proof)
   local have_passed = true
   for i = 0, count - 1 do
-    local is_kept, has_passed = self:try(with_seed(candidate, i))
+    local is_kept, has_passed = self:try(with_seed(candidate, i), needs_proof)
     if is_kept then
       return true, false
     end
@@ -181,7 +204,7 @@ function Trials:count_failing(candidate, count)
   local best, run = self.best, self.run
   local failing = candidate == best and 1 or 0
   for i = failing, count - 1 do
-    failing = failing + (self:try(with_seed(candidate, i)) and 1 or 0)
+    failing = failing + (self:try(with_seed(candidate, i), true) and 1 or 0)
     self.best, self.run = best, run
   end
   return failing

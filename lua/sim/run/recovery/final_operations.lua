@@ -4,6 +4,7 @@
 --- repeat them until every node has answered.
 
 local ending = require "sim.diagnosis.ending"
+local extension = require "sim.base.extension"
 local final_lists = require "sim.run.recovery.final_lists"
 local format = require "sim.base.format"
 local histories = require "sim.record.history"
@@ -140,4 +141,19 @@ local function finish(run, progress, has_passed)
   end
 end
 
-return { attempt = attempt, finish = finish, perform = perform }
+--- Returns the part of a history that stays when its final operations are repeated. The repeat
+--- replaces them, unless they are the user's and may have changed something, as when they empty a
+--- queue. Those of `before_final` always stay, since they show what the others then overwrite.
+---@param run sim.Driver
+---@param history sim.Operation[]
+---@return sim.Operation[] # a new list
+local function kept(run, history)
+  local count = run.before_final_count or #history
+  local finals = table.move(history, count + 1, #history, 1, {})
+  local may_have_written = extension.is_file(run.workload) and lists.find(finals, function(op)
+    return not run.rules.operations[op.f].is_read
+  end)
+  return table.move(history, 1, may_have_written and #history or count, 1, {})
+end
+
+return { attempt = attempt, finish = finish, kept = kept, perform = perform }

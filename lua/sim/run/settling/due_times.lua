@@ -1,9 +1,10 @@
 --- Tells work that is due later from work that is lost, after a user's checker has failed steadily.
 ---
---- A node may keep due times in its own tables, and simulating each of its polls until then would
---- take too long. So we pause all nodes while their clocks go on, which costs almost nothing. If
---- the checker then finds fewer errors, the failure is unproven. Nobody has asked for that pause,
---- so it comes after the verdict, never makes a run pass, and leaves no trace in the record.
+--- A node may have a slow timer, or keep due times in its own tables, and simulating each of its
+--- polls and heartbeats until then would take too long. So we pause all nodes while their clocks go
+--- on, which costs almost nothing. If the checker then finds fewer errors, or the calls keep
+--- making progress, the failure is unproven. Nobody has asked for that pause, so it comes after the
+--- verdict, never makes a run pass, and leaves no trace in the record.
 
 local failure = require "sim.base.failure"
 local interrupts = require "sim.base.interrupts"
@@ -14,8 +15,11 @@ local results = require "sim.run.results"
 local settling = require "sim.run.settling"
 local timers = require "sim.run.recovery.timers"
 local timing = require "sim.record.timing"
+local watch_progress = require "sim.run.settling.watch_progress"
 
 local due_times = {}
+
+local MAX_SKIPS = 2 * timers.FIRINGS
 
 -- Lets time pass without the nodes, and then lets them do what has become due.
 ---@param run sim.Driver
@@ -33,19 +37,30 @@ local function skip(run, seconds)
   run:wait(timing.QUIET, 2 * world:node_work())
 end
 
+-- Skips time until the slow timers have fired often enough, and the calls make no more progress.
+-- Returns how many seconds it has skipped, if that leaves the failure unproven.
+--
 -- The probes of --recovery may have changed the result since the verdict, so this gets it anew.
 ---@param run sim.Driver
----@param seconds integer
----@return boolean
-local function improves_after(run, seconds)
-  run.history = lists.append({}, run.history)
+---@return integer?
+local function seconds_that_help(run)
   local before = own_workload.result_now(run)
   if before["valid?"] ~= false then
-    return false
+    return nil
   end
-  skip(run, seconds)
+  local timer = settling.longest_timer(run, own_workload.REACH)
+  local seconds, count = math.ceil(math.max(timers.MAX, timer)), 0
+  local min_count = timer >= timers.SLOW and timers.FIRINGS or 1
+  local has_advanced = watch_progress(run)
+  local is_advancing ---@type boolean
+  repeat
+    skip(run, seconds)
+    count, is_advancing = count + 1, has_advanced()
+  until count >= (is_advancing and MAX_SKIPS or min_count)
   local after = own_workload.result_now(run)
-  return after["valid?"] == true or settling.extent(after) < settling.extent(before)
+  local helps = is_advancing or after["valid?"] == true
+    or settling.extent(after) < settling.extent(before)
+  return helps and count * seconds or nil
 end
 
 --- Returns the record of a run, in which a failure is undecided if skipping time reduces it.
@@ -59,12 +74,12 @@ function due_times.review(run, record)
     return record
   end
   record.was_judged_undisturbed = not interrupts.is_pending()
-  local seconds = math.ceil(math.max(timers.MAX, settling.longest_timer(run, own_workload.REACH)))
-  if not failure.catch(improves_after, run, seconds) then
+  local skipped = failure.catch(seconds_that_help, run)
+  if not skipped then
     return record
   end
   local undecided = records.extend(record,
-    { wait = { seconds = wait.seconds, is_undecided = true, skipped = seconds } })
+    { wait = { seconds = wait.seconds, is_undecided = true, skipped = skipped } })
   undecided.results, undecided.details = results.build(undecided,
     { result = record.results.workload, details = record.details.workload })
   return undecided

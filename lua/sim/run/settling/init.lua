@@ -5,6 +5,7 @@
 --- growing steps. Work bounds it, so in virtual time it ends at the same point on every machine.
 
 local lists = require "sim.base.lists"
+local randoms = require "hearsay.random"
 local timers = require "sim.run.recovery.timers"
 local timing = require "sim.record.timing"
 
@@ -19,14 +20,17 @@ local timing = require "sim.record.timing"
 
 ---@class sim.settling.Question
 ---@field first sim.Look the outcome before the wait
----@field look fun(): sim.Look
+---@field look fun(must_read: boolean?): sim.Look
 ---@field is_decisive boolean true if the run's mark depends on the answer. Otherwise the wait only
 ---   explains a failure, and may cost only about as much as the run
 ---@field deadlines number[]? further times for a look, in seconds since the load ended
----@field reach number? the longest timer that a failing run waits for; default: timers.MAX
+---@field reach number? the longest timer that sleeping nodes get; default: timers.MAX
+---@field max_seconds integer? the longest wait; the last look then counts as the answer
+---@field can_skip boolean? true if a steady failure is then tested by skipping time, which fires
+---   the slow timers; see sim.run.settling.due_times
 
 ---@alias sim.Ending
----| "answered" # a look has said that it is the last
+---| "answered" # a look has said that it is the last, or the caller allows no longer wait
 ---| "at rest" # nothing is pending
 ---| "steady" # the outcome has stopped changing
 ---| "bound" # the work ran out before that
@@ -57,11 +61,13 @@ local GROWTH = 0.5 -- each step is this share of the wait so far
 -- Every outcome must hold this long, for the queues and due times that we cannot see. A failure
 -- gets no more than a pass, so that it costs no more if the nodes are busy.
 local MIN_HOLD = 60
+local PAID_TIMERS = 600 -- seconds; MAX_WORK pays for no longer wait for the timers of busy nodes
+local CONFIRMATIONS = 6 -- the further reads that must pass, once reads that failed have passed
 local REST = 300 -- seconds between the last reads of nodes at rest
 
 -- A call is repeated after its time-out and a pause, which makes two firings.
 ---@type sim.Patience
-local FOR_PASS = { firings = 2, paid_seconds = 600,
+local FOR_PASS = { firings = 2, paid_seconds = PAID_TIMERS,
   spare = function(_, hold) return 5000 + SECOND_WORK * hold end }
 
 ---@type sim.Patience
@@ -106,12 +112,38 @@ end
 -- Returns the seconds for which an outcome must hold. A node that backs off may sleep for as long
 -- as an outage has lasted, and --recovery is a delay that the user allows.
 ---@param run sim.Driver
----@param patience sim.Patience
----@param timer number
+---@param for_timers number the seconds that the nodes' timers need
 ---@return number
-local function seconds_to_hold(run, patience, timer)
-  return math.min(timers.MAX, math.max(MIN_HOLD, patience.firings * timer,
-    2 * timing.outage(run), run.opts.recovery or 0))
+local function seconds_to_hold(run, for_timers)
+  return math.min(timers.MAX,
+    math.max(MIN_HOLD, for_timers, 2 * timing.outage(run), run.opts.recovery or 0))
+end
+
+---@param run sim.Driver
+---@return integer
+local function work_of_second(run)
+  return run.opts.engine.is_virtual and SECOND_WORK or REAL_SECOND_WORK
+end
+
+-- Reads a few more times, after reads that had failed have passed. A value that changes back and
+-- forth is right now and then, so the pauses are random, and fit no timer. Returns the last look,
+-- which ends the wait if it has failed.
+---@param run sim.Driver
+---@param question sim.settling.Question
+---@param work integer what one pause may cost
+---@return sim.Look
+local function confirm(run, question, work)
+  local random, look = randoms.stream(run.opts.seed, "confirmations"), nil
+  local affordable = work / work_of_second(run)
+  for at = 1, CONFIRMATIONS do
+    run:wait(random:unit() * math.min(2 ^ (at - 1), affordable), run.world:node_work() + work)
+    look = question.look(true)
+    if not look.is_good then
+      look.is_last = true
+      break
+    end
+  end
+  return look --[[@as sim.Look]]
 end
 
 -- Returns the length of the next step. The shortest one lets every message arrive, although some
@@ -178,30 +210,38 @@ end
 ---@return sim.Settled
 function settling.wait(run, question)
   local world, activity = run.world, watch_activity(run)
-  local began_us, began_work, timer = run:time_us(), work_of(run), 0
+  local began_us, began_work, timer, paid_timer = run:time_us(), work_of(run), 0, 0
   local last, changed_us, counts = question.first, began_us, world:counts()
   local is_at_rest, has_passed, looks_work = false, last.is_good, 0
   local deadlines_us = lists.map(question.deadlines or {}, function(seconds)
     return math.floor((run.opts.time_limit + seconds) * 1e6)
   end)
-  local second_work = run.opts.engine.is_virtual and SECOND_WORK or REAL_SECOND_WORK
+  local second_work = work_of_second(run)
   local may_back_off = timing.had_long_outage(run) -- for any time, and without a timer
-  local reach = settling.longest_timer(run, question.reach or 0) + MIN_HOLD
+  local reach, slept_us = 0, 0 -- virtual time in which all nodes sleep is free
+  local limit_us = began_us + (question.max_seconds or math.huge) * 1e6
   local ending ---@type sim.Ending?
   while not ending do
     timer = math.max(timer, settling.longest_timer(run, timers.MAX))
+    reach = math.max(reach, settling.longest_timer(run, question.reach or 0) + MIN_HOLD)
     local now_us, patience = run:time_us(), last.is_good and FOR_PASS or FOR_FAILURE
-    local hold = seconds_to_hold(run, patience, timer)
-    local paid_us = changed_us + math.ceil(math.min(hold, patience.paid_seconds) * 1e6)
+    local hold = seconds_to_hold(run, patience.firings * timer)
+    local paid = hold
+    if last.is_good or question.can_skip then
+      paid_timer = math.max(paid_timer, settling.longest_timer(run, PAID_TIMERS))
+      paid = seconds_to_hold(run, math.min(PAID_TIMERS, patience.firings * paid_timer))
+      hold = last.is_good and hold or paid
+    end
+    local paid_us = changed_us + math.ceil(math.min(paid, patience.paid_seconds) * 1e6)
     local rest_us = math.max(paid_us, changed_us + REST * 1000000)
-    local end_us = changed_us + math.ceil(math.max(timers.MAX, last.is_good and 0 or reach) * 1e6)
+    local end_us = changed_us + math.ceil(math.max(timers.MAX, reach) * 1e6)
     local is_paid = now_us < paid_us or may_back_off and not last.is_good
     local budget = question.is_decisive and is_paid and MAX_WORK
       or math.ceil(patience.spare(began_work, hold))
-    -- Only nodes that sleep get beyond the first hour, and their further seconds are free.
+    -- Only nodes that mostly sleep get beyond the first hour, and their further seconds are free.
     local left = budget - (work_of(run) - began_work) - looks_work
-      - second_work * math.min(timers.MAX, (now_us - began_us) // 1000000)
-    if last.is_last then
+      - second_work * math.min(timers.MAX, (now_us - began_us - slept_us) // 1000000)
+    if last.is_last or now_us >= limit_us then
       ending = "answered"
     elseif is_at_rest and (not last.is_read or now_us >= rest_us) then
       ending = "at rest"
@@ -212,14 +252,21 @@ function settling.wait(run, question)
       local step_end_us = is_at_rest and rest_us or now_us + step_us(run, last, now_us - began_us)
       local spent_us = now_us + math.ceil(left / second_work) * 1e6
       local until_us = next_of(now_us,
-        { step_end_us, paid_us, end_us, spent_us, table.unpack(deadlines_us) })
+        { step_end_us, paid_us, end_us, spent_us, limit_us, table.unpack(deadlines_us) })
       run:wait((until_us - now_us) / 1e6, work + left)
+      if run.opts.engine.is_virtual then -- each wake-up takes up at most one second
+        slept_us = slept_us
+          + math.max(0, run:time_us() - now_us - (world:node_work() - work) * 1000000)
+      end
       is_at_rest = until_us - now_us >= step_us(run, last, 0) and world:node_work() == work
         and settling.has_no_timers(run)
       looks_work = looks_work + (last.is_read and #run.history or 0) -- the checker's cost
       local look = question.look()
       if look.is_good ~= last.is_good or look.extent ~= last.extent or look.has_advanced then
         changed_us, counts = run:time_us(), world:counts()
+      end
+      if look.is_good and last.is_read and not last.is_good then
+        look = confirm(run, question, FOR_FAILURE.spare(began_work, hold) // CONFIRMATIONS)
       end
       last, has_passed = look, has_passed or look.is_good
     end

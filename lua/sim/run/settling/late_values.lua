@@ -63,9 +63,7 @@ local function lacks_in(run, checked)
   return lists.filter(findings, lacks.may_be)
 end
 
--- Repeats the final operations, and returns the history with them. A user's final operations may
--- change something, as when they empty a queue, so the earlier ones stay in that history. Those of
--- `before_final` are never repeated, since they show what the final operations then overwrite.
+-- Repeats the final operations, and returns the history with them.
 ---@param run sim.Driver
 ---@param history sim.Operation[]
 ---@return sim.Operation[]
@@ -74,10 +72,9 @@ local function read_again(run, history)
   local _ <close> = setmetatable({}, { __close = function()
     run.history, run.round = own_history, own_round
   end })
-  local keeps_all, last = extension.is_file(run.workload), history[#history]
-  local count = keeps_all and #history or assert(run.before_final_count)
-  run.history = table.move(history, 1, count, 1, {})
-  run.round = keeps_all and (last and last.round or 1) + 1 or nil
+  local last = history[#history]
+  run.history = final_operations.kept(run, history)
+  run.round = extension.is_file(run.workload) and (last and last.round or 1) + 1 or nil
   final_operations.perform(run, run.workers)
   return run.history
 end
@@ -102,6 +99,7 @@ local function wait(run, checked, lacking)
   local lacks_in_history = run.before_final_count
     and lists.find(lacking, function(found) return found.code ~= "diverged" end)
   local seconds, missed_seconds = settling.seconds(run), nil
+  local first_pass ---@type sim.Lateness?
   ---@return sim.Look
   local function look()
     missed_seconds, seconds = seconds, settling.seconds(run)
@@ -115,6 +113,11 @@ local function wait(run, checked, lacking)
     end
     local is_judged = not lacks_in_history or checked.result["valid?"] ~= false
     local is_good = is_judged and not lacks_in(view, checked)[1]
+    if is_good and not first_pass then
+      first_pass = { wait = { seconds = seconds }, missed_seconds = missed_seconds,
+        checked = checked, reads = { history = reads.history, contents = reads.contents,
+          content_reads = reads.content_reads, duration_us = run:time_us() } }
+    end
     return { is_good = is_good, is_last = is_good, is_read = true,
       extent = settling.extent(checked.result) }
   end
@@ -122,12 +125,7 @@ local function wait(run, checked, lacking)
     first = { is_good = false, is_read = true, extent = settling.extent(checked.result) },
     look = look, is_decisive = run.opts.recovery ~= nil,
     deadlines = { timing.back_off(run), run.opts.recovery } })
-  if not settled.last.is_good then
-    return { wait = settling.in_vain(run, settled) }
-  end
-  reads.duration_us = run:time_us()
-  return { wait = { seconds = seconds }, reads = reads, checked = checked,
-    missed_seconds = missed_seconds }
+  return settled.last.is_good and first_pass or { wait = settling.in_vain(run, settled) }
 end
 
 -- Returns the findings for which a run should wait, or nil if it should not.

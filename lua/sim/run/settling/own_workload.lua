@@ -1,9 +1,9 @@
 --- Gives the nodes under a user's workload the time that they need, before its checker has the last
 --- word. They may call a declared service late, or show a value late.
 ---
---- While the checker fails, the final operations are repeated. The repeats stay in the history only
---- if the run passes with them. With --quiet-time the user has set a deadline, so the run is judged
---- at that time. A run in real time waits only while it fails.
+--- While the checker fails, the final operations are repeated. A run that fails in the end keeps
+--- its first ones. With --quiet-time the user has set a deadline, so the run is judged at that
+--- time. A run in real time waits only while it fails.
 
 local declared = require "sim.services.declared"
 local extension = require "sim.base.extension"
@@ -14,11 +14,11 @@ local pending = require "sim.diagnosis.pending"
 local results = require "sim.run.results"
 local settling = require "sim.run.settling"
 local timing = require "sim.record.timing"
-local value = require "sim.base.value"
 local warnings = require "sim.base.warnings"
+local watch_progress = require "sim.run.settling.watch_progress"
 
 local own_workload = {
-  REACH = 24 * 3600, -- seconds; a failing run waits for a timer of up to this length
+  REACH = 24 * 3600, -- seconds; nodes that sleep get a timer of up to this length
 }
 
 ---@param run sim.Driver
@@ -87,49 +87,24 @@ local function look_at(run, checked, behind, has_read_again)
     extent = not is_good and settling.extent(checked.result) or nil }
 end
 
--- Returns a function that tells whether the services have got a request unlike all earlier ones
--- since its last call. Repeats and polls are no such requests.
----@param run sim.Driver
----@return fun(): boolean
-local function watch_requests(run)
-  local is_known, counts = {}, {}
-  return function()
-    local has_new = false
-    for name, service in pairs(run.cluster.services or {}) do
-      for at = (counts[name] or 0) + 1, #service.received do
-        local fields = {}
-        for key, field in pairs(service.received[at].body) do
-          fields[key] = key ~= "msg_id" and field or nil
-        end
-        local text = name .. value.text(fields)
-        has_new, is_known[text] = has_new or not is_known[text], true
-      end
-      counts[name] = #service.received
-    end
-    return has_new
-  end
-end
-
 ---@param run sim.Driver
 local function read_again(run)
-  run.round = (run.round or 1) + 1
+  run.history, run.round = final_operations.kept(run, run.history), (run.round or 1) + 1
   final_operations.perform(run, run.workers)
 end
 
 -- Returns the function that looks at a run again, given its first look.
---
--- A checker may report only its first error. So a failure also counts as changing while new
--- requests change its errors, as those of an outbox do that is still being emptied.
 ---@param run sim.Driver
 ---@param last sim.Look
 ---@param errors any the checker's errors at that look
----@return fun(): sim.Look
+---@return fun(must_read: boolean?): sim.Look
 local function looker(run, last, errors)
-  local calls, has_read_again, has_new_request = calls_of(run), false, watch_requests(run)
-  return function()
+  local calls, has_read_again, has_advanced = calls_of(run), false, watch_progress(run, errors)
+  return function(must_read)
+    local reads = last.is_read or must_read
     local confirms = last.is_read and last.is_good
     last.has_advanced = nil
-    if last.is_read then
+    if reads then
       has_read_again = true
       read_again(run)
     elseif calls_of(run) == calls then
@@ -137,15 +112,13 @@ local function looker(run, last, errors)
     end
     local checked = check(run)
     -- The checker may compare the final reads with a service's state, which has changed since.
-    if checked.result["valid?"] == false and not last.is_read and own_workload.reads_again(run) then
+    if checked.result["valid?"] == false and not reads and own_workload.reads_again(run) then
       read_again(run)
       checked = check(run)
     end
     calls = calls_of(run)
     last = look_at(run, checked, is_behind(run), has_read_again)
-    last.has_advanced = not last.is_good and has_new_request()
-      and not value.equal(checked.result.errors, errors)
-    errors = checked.result.errors
+    last.has_advanced = not last.is_good and has_advanced(checked.result.errors)
     last.is_last = last.is_last or confirms and not last.is_good
     return last
   end
@@ -162,7 +135,9 @@ local function wait(run, first, behind, errors)
   run.history = lists.append({}, history)
   run.duration_us = nil -- a failure during the wait ends the run at its own time
   local settled = settling.wait(run, { first = first, look = looker(run, first, errors),
-    is_decisive = may_be_late, reach = own_workload.REACH })
+    is_decisive = may_be_late, reach = own_workload.REACH, max_seconds = run.max_wait,
+    can_skip = may_be_late and run.opts.engine.is_virtual and not run.opts.engine.server })
+  run.settling_seconds = math.max(0, (settled.changed_us - duration_us) // 1000000)
   run.uncounted = { from = settled.counts, to = run.world:counts() }
   if not settled.last.is_good then
     run.history, run.round = history, round
@@ -173,6 +148,8 @@ local function wait(run, first, behind, errors)
     end
   elseif settled.ending == "bound" and run.cluster.services then
     warn_of_late_calls(run, "the nodes are too busy to simulate until all their timers have fired")
+  elseif run.cluster.services and settling.longest_timer(run, math.huge) > own_workload.REACH then
+    warn_of_late_calls(run, "the nodes have a timer of over a day")
   elseif settled.ending == "steady" and settled.busy.turns > 0 and run.cluster.services then
     warn_of_late_calls(run, ("the nodes were still active when the run ended, %d s after the load")
       :format(settling.seconds(run)))
@@ -182,7 +159,7 @@ local function wait(run, first, behind, errors)
     warnings.add(run.warnings, "later calls", "the services", nil,
       "the checker passed, and failed after later calls. If those are right, end the run earlier "
         .. "with --quiet-time")
-  elseif not first.is_good and #run.history > #history
+  elseif not first.is_good and run.round ~= round
     and not warnings.find(run.warnings, "late values") then
     warnings.add(run.warnings, "late values", "the final reads", nil,
       ("they passed only %.0f s after the load. To set a deadline, use --quiet-time"):format(
@@ -216,7 +193,7 @@ function own_workload.settle(run)
   end
 end
 
---- Returns the checker's result as it is now, after new final reads. It adds them to the history.
+--- Returns the checker's result as it is now, after new final reads. It changes the history.
 ---@param run sim.Driver
 ---@return table
 function own_workload.result_now(run)

@@ -23,7 +23,7 @@ local GAPS = {
 }
 
 local IN_VIRTUAL_TIME = "In virtual time, as under explore, a run can wait for an hour."
-local SKIPPED = "The checker found fewer errors after the clocks had skipped another %s s."
+local SKIPPED = "The nodes made progress after the clocks had skipped another %s s."
 
 ---@type sim.Phrase
 function words.unsettled(found, run)

@@ -83,6 +83,42 @@ describe("a run with a service", function()
       test(program:gsub("signups", "first") .. " --node-count 1 --rate 20")[KEY].mark)
   end)
 
+  it("waits while a service's state changes, although the checker's result does not", function()
+    sh:write("terse.lua", [[local workload = dofile("signups.lua")
+      local check = workload.check
+      function workload.check(...) return { ["valid?"] = check(...)["valid?"] } end
+      return workload]])
+    local program = node_with(BUSY:format(10, "nobody") .. "node.every(0.01, function() end)")
+    assert.equal("VALID",
+      test(program:gsub("signups", "terse") .. " --node-count 1 --rate 20")[KEY].mark)
+    program = node_with(BUSY:format(1000, "nobody") .. "node.every(0.01, function() end)")
+    assert.equal("UNKNOWN",
+      test(program:gsub("signups", "terse") .. " --node-count 1 --rate 20")[KEY].mark)
+  end)
+
+  it("reaches a second call after a sleep of hours, and names a longer sleep", function()
+    local REMINDS = [[node.after(5, function()
+      for _, row in ipairs(rows) do send(row) end
+      node.sleep(%d)
+      for _, row in ipairs(rows) do node.send("mailer", { type = "send_mail", to = row.user }) end
+    end)]]
+    assert.equal("user1 got 2 mails", test(node_with(REMINDS:format(7200))).workload.errors[1])
+    assert.matches("timer of over a day", test(node_with(REMINDS:format(200000))).warnings[1].text)
+  end)
+
+  it("skips to an hourly timer of busy nodes, and shrinks their failure to one node", function()
+    local program = node_with(BUSY:format(0.05, "user2") .. [[
+      node.on("beat", function() end)
+      node.every(0.02, function()
+        for _, peer in ipairs(node.peers) do node.send(peer, { type = "beat" }) end
+      end)
+      node.every(3600, node.now)]])
+    local found = test(program)
+    assert.equal("INVALID", found[KEY].mark)
+    assert.matches("still failed 6%d s after", json.encode(found))
+    assert.equal(1, results("shrink --time-limit 3 " .. program).nodes)
+  end)
+
   it("ends at the deadline of --quiet-time if it fails then", function()
     assert.equal("history", test(node_with(OUTBOX:format("nobody")) .. " --quiet-time 1")[KEY].kind)
     assert.equal("VALID", test(node_with(OUTBOX:format("nobody")) .. " --quiet-time 9")[KEY].mark)
@@ -247,7 +283,11 @@ for line in sys.stdin:
     assert.is_true(outbox("--virtual-time -- 90")["valid?"])
     assert.equal("user1 got 2 mails", outbox("--virtual-time -- 1 120").workload.errors[1])
     assert.is_true(outbox("--real-time -- 3")["valid?"])
-    assert.matches("got 0 mails.* real time cannot wait", outbox("--real-time -- 90")[KEY].headline)
+    local screen = sim("test outbox.py -w signups.lua --no-report --time-limit 1 --node-count 1 "
+      .. "--real-time -- 90").out:gsub("[%s\\]+", " ")
+    assert.matches("got 0 mails.* real time cannot wait", screen)
+    local again = assert(screen:match("result is final:? %S+ (test .*%-%-virtual%-time.*)"), screen)
+    assert.equal(0, sim(again).status)
   end)
 end)
 
@@ -298,6 +338,12 @@ describe("a run of one of Maelstrom's workloads", function()
     assert.matches("still missing %d%d%d s after", json.encode(found))
   end)
 
+  it("calls no value late that comes and goes", function()
+    local found = test(sh:write("shy.lua", SHY:format("(reads == 0 or reads % 3 == 2)"))
+      .. " -w g-set --node-count 1 --concurrency 1")
+    assert.equal("history", found[KEY].kind)
+  end)
+
   it("calls no value late that only a probe's write would bring", function()
     local script = SHY:format("has_late_add"):gsub("values:add", "has_late_add = reads > 0 %0")
     assert.equal("history",
@@ -340,7 +386,31 @@ describe("a run of a user's workload with final reads", function()
   end)
 
   it("fails if only some of the repeated reads pass", function()
-    local found = test(shy("(reads == 0 or reads == 2)") .. workload(UNDECLARED))
-    assert.equal("INVALID", found[KEY].mark)
+    for _, change in ipairs({ "", UNDECLARED }) do
+      local found = test(shy("(reads == 0 or reads == 2 or reads == 3)") .. workload(change))
+      assert.equal("INVALID", found[KEY].mark)
+    end
+  end)
+
+  local JUDGES_EACH_READ = [[
+    workload = { generator = workload.generator, final = workload.final,
+      operations = { add = workload.operations.add,
+        read = { reply = workload.operations.read.reply, is_read = true } } }
+    function workload.check(history)
+      for _, op in ipairs(history) do
+        if op.f == "read" and op.invoke_us > 5e6 and not op.result[1] then
+          return { ["valid?"] = false }
+        end
+      end
+      return { ["valid?"] = true }
+    end
+    ]]
+
+  it("shows its checker only the latest final reads, unless they may have written", function()
+    local words = shy("node.now() - began > 30")
+    assert.equal("VALID", test(words .. workload(JUDGES_EACH_READ))[KEY].mark)
+    assert.matches("has the same results", sim("check").out)
+    assert.equal("INVALID", test(words .. workload(JUDGES_EACH_READ
+      .. "workload.operations.read.is_read = nil"))[KEY].mark)
   end)
 end)
