@@ -59,6 +59,7 @@ local programs = { INIT = "live" } -- the `src` of the host's own messages to th
 ---@field problems table<string, string> for each part that serves but is unhealthy, the problem
 ---@field notes table<string, string> for each healthy part that has a note for the operator, the
 ---   note
+---@field regions? table<string, string> the regions with which this run has started
 ---@field graphs table<string, string> for each graph that the script has built, its name
 ---@field lagging table<string, string> the parts that are catching up
 ---@field takes_stop? boolean true if the program has asked for live_stop, and has not yet got it
@@ -134,7 +135,7 @@ function Program:start(earlier_count, regions)
     self.has_answered, self.read_at, self.measures = false, machine.now(), measures.new(self.log)
     self.outages, self.problems, self.notes, self.takes_stop = {}, {}, {}, false
     self.lagging, self.overloads, self.takes_drain = {}, {}, false
-    self.calls, self.has_opened_log, self.graphs = calls.new(), false, {}
+    self.calls, self.has_opened_log, self.graphs, self.regions = calls.new(), false, {}, regions
     self:feed(json.encode({ src = programs.INIT, dest = self.id, body = { type = "init", msg_id = 1,
       node_id = self.id, node_ids = self.ids, max_line = self:max_line(),
       earlier_count = self:is_script() and earlier_count or nil,

@@ -20,7 +20,7 @@ local MAX_BYTES = 100
 ---@field is_read table<string, true?> the ids whose key we have read
 ---@field recorded_in? string the id of the bucket whose key matches our region
 ---@field next_try number
----@field said? string the last line in the log about unknown regions
+---@field waiting? string says for whose regions the host waits, as the log does
 local Regions = {}
 Regions.__index = Regions
 
@@ -104,10 +104,23 @@ function Regions:tick(now)
   end
   local unknown = self:unknown()
   local text = unknown[1] and "waits for the regions of " .. table.concat(unknown, " ")
-  if text and text ~= self.said then
+  if text and text ~= self.waiting then
     self.log:say(text)
   end
-  self.said = text
+  self.waiting = text
+end
+
+--- Whether a script that has started with these regions would get others now.
+---@param given table<string, string>? an earlier result of `all`
+---@return boolean
+function Regions:have_changed(given)
+  local now = self:all()
+  for _, id in ipairs(self.ids) do
+    if (now or {})[id] ~= (given or {})[id] then
+      return true
+    end
+  end
+  return false
 end
 
 --- Returns the region of each node, or nil unless all nodes have one.

@@ -163,9 +163,13 @@ local function graph_problem(nodes)
     return ("--region is missing on %s, so a node that starts now gets no regions")
       :format(table.concat(without, " "))
   end
-  return graphs and ("the nodes have built different graphs: %s. Restart those that began with "
-    .. "another topology or other regions; see hearsay help graphs#regions-on-real-nodes")
-    :format(graphs)
+  local outdated = lists.map(running, function(node)
+    return node.has_old_regions and node.node_id or nil
+  end)
+  local remedy = outdated[1]
+    and ("Restart %s, since the regions have changed"):format(table.concat(outdated, " "))
+    or "Give all the same topology; see hearsay help graphs#all-nodes-must-build-the-same-graph"
+  return graphs and ("the nodes have built different graphs: %s. %s"):format(graphs, remedy)
 end
 
 -- Detects that the machines were started with mixed-up ids: every node has started empty, beside

@@ -82,6 +82,7 @@ describe("the regions of ./live", function()
     machines.stop(hosts, "TERM")
 
     boot(cluster, "n0", REGIONS.n0):said("waits for the regions of n1 n2")
+    await_status(cluster, "n0 is waiting: waits for the regions of n1 n2")
     boot(cluster, "n1", REGIONS.n1)
     boot(cluster, "n2", REGIONS.n2)
     assert.same(REGIONS, cluster:insist("n0", { type = "show" }).regions)
@@ -99,7 +100,8 @@ describe("the regions of ./live", function()
       hosts[place] = boot(cluster, id, REGIONS[id]):said(" runs\n")
     end
     restart(3)
-    assert.equal(1, await_status(cluster, "different graphs: %x+ on n0 n1; %x+ on n2").status)
+    assert.equal(1,
+      await_status(cluster, "different graphs: %x+ on n0 n1; %x+ on n2. Restart n0 n1, ").status)
     hosts[3]:said("warning: n0 has built the graph")
     hosts[1]:said("warning: n2 has built the graph")
     restart(1)
