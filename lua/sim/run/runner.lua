@@ -139,6 +139,7 @@ end
 local function judge(run, checked)
   local record = records.freeze(run)
   record.wait, record.settling_seconds = run.settled, run.settling_seconds
+  record.was_hurried = run.was_hurried
   record.results, record.details = results.build(record, checked)
   return record
 end

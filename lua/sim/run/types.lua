@@ -9,7 +9,7 @@
 ---@field without_spread boolean? true to skip tracing how values spread and collecting the measures
 ---@field without_second_chance boolean? true to skip retrying the kinds of operations that never
 ---   succeeded, because the caller ignores that finding
----@field max_wait integer? the seconds after which a user's checker has the last word, although the
+---@field max_wait integer? the seconds after which a checker has the last word, although the
 ---   outcome may still change
 ---@field tells_late boolean? true to wait for missing values after the verdict, so that
 ---   sim.run.follow_up can tell late from lost. A run with --recovery always waits for them
@@ -127,6 +127,7 @@
 ---@field services table<string, sim.Service>? the workload's services, at the end of the history
 ---@field pending sim.Pending[]? the timers and blocked handlers of scripts, at the final read or
 ---   after a long wait for --recovery
+---@field was_hurried boolean? whether `max_wait` of sim.RunHow has ended a wait
 ---@field settling_seconds integer? how long the outcome of a user's workload changed in its wait
 ---@field wait sim.LongerWait? the outcome of giving the nodes more time
 ---@field was_judged_undisturbed boolean? true if Ctrl-C had not come when the wait after the

@@ -122,7 +122,7 @@ end
 ---@private
 function Trials:run_candidate(opts, max_wait)
   local brief = trial.run(opts, self:needs_success(), max_wait)
-  if not (max_wait and brief.work and self:is_bug(brief.found)) then
+  if not (brief.work and assert(brief.run).was_hurried and self:is_bug(brief.found)) then
     return brief
   end
   local whole = trial.run(opts, self:needs_success())
@@ -130,22 +130,34 @@ function Trials:run_candidate(opts, max_wait)
   return whole
 end
 
+-- Returns how long a candidate may wait for its outcome, or nil if it needs the whole wait.
+---@param best sim.Run
+---@return integer?
+local function max_wait_after(best)
+  if best.lateness then
+    return nil
+  end
+  return best.settling_seconds and 2 * best.settling_seconds + timing.QUIET or 0
+end
+
 --- Runs a scenario, and makes it the best one if it shows the original bug. Raises a failure after
 --- an interrupt.
 ---
---- A user's workload waits long for its outcome, but a candidate only has to fail about as soon as
---- the best run did.
+--- A run may wait long for its outcome, but a candidate only has to fail about as soon as the best
+--- run did.
 ---@param candidate sim.Scenario
 ---@param needs_proof boolean? true if a pass will count as proof, and so needs the whole wait
 ---@return boolean is_kept
 ---@return boolean has_passed # true if the run showed no bug at all
 function Trials:try(candidate, needs_proof)
   local opts = scenario.describe(candidate)
-  local seconds = not needs_proof and self.run and self.run.settling_seconds
-  local max_wait = seconds and 2 * seconds + timing.QUIET or nil
-  local line = table.concat(printer.words(opts), "\0") .. (max_wait and "\0brief" or "")
+  local max_wait = not needs_proof and self.run and max_wait_after(self.run) or nil
+  local line = table.concat(printer.words(opts), "\0")
+  local brief_line = line .. "\0brief"
   if self.known[line] ~= nil then
     return false, self.known[line]
+  elseif max_wait and self.known[brief_line] ~= nil then
+    return false, self.known[brief_line]
   end
   local tried = self:run_candidate(opts, max_wait)
   interrupts.raise_if_pending()
@@ -164,7 +176,7 @@ function Trials:try(candidate, needs_proof)
     local run = assert(tried.run)
     self.best, self.run, self.bug = trimmed(candidate, run), run, self.bug or tried.found
   else
-    self.known[line] = not tried.found
+    self.known[assert(tried.run).was_hurried and brief_line or line] = not tried.found
   end
   self:on_run()
   return is_kept, not tried.found

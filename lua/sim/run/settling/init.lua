@@ -242,7 +242,7 @@ function settling.wait(run, question)
     local left = budget - (work_of(run) - began_work) - looks_work
       - second_work * math.min(timers.MAX, (now_us - began_us - slept_us) // 1000000)
     if last.is_last or now_us >= limit_us then
-      ending = "answered"
+      ending, run.was_hurried = "answered", run.was_hurried or not last.is_last
     elseif is_at_rest and (not last.is_read or now_us >= rest_us) then
       ending = "at rest"
     elseif left <= 0 or now_us >= end_us then

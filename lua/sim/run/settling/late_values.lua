@@ -123,7 +123,7 @@ local function wait(run, checked, lacking)
   end
   local settled = settling.wait(run, {
     first = { is_good = false, is_read = true, extent = settling.extent(checked.result) },
-    look = look, is_decisive = run.opts.recovery ~= nil,
+    look = look, is_decisive = run.opts.recovery ~= nil, max_seconds = run.max_wait,
     deadlines = { timing.back_off(run), run.opts.recovery } })
   return settled.last.is_good and first_pass or { wait = settling.in_vain(run, settled) }
 end

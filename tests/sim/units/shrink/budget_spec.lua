@@ -31,6 +31,18 @@ describe("the shrinker's budget", function()
     assert.is_true(trials:has_budget(TINY))
   end)
 
+  it("pays for no wait for late values, unless the bug has needed one", function()
+    local function work_of_lost_values(max_wait)
+      return require("sim.shrink.trial").run(options.describe({ "challenges/broadcast_3b.lua",
+        "--node-count", "2", "--time-limit", "1", "--faults", "partition:n1@0-1", "--recovery",
+        "60" }), false, max_wait)
+    end
+    local brief, whole = work_of_lost_values(0), work_of_lost_values()
+    assert.same({ true }, { brief.run.was_hurried, whole.run.was_hurried })
+    assert.equal(whole.found.code, brief.found.code)
+    assert.is_true(brief.work < whole.work)
+  end)
+
   it("is renewed only by a full refund", function()
     run_once()
     trials:refund(0.5)
