@@ -29,8 +29,8 @@ describe("the fault low-memory", function()
 
   it("says which nodes it has restarted", function()
     local command = "./sim test challenges/broadcast_3e.lua --time-limit 3 --rate 200 --store "
-      .. sh:path("store") .. " --faults low-memory:n1@0-3 "
-    assert.matches("; then n1 restarted", shell.output(command .. "durable=true"))
+      .. sh:path("store") .. " --faults low-memory:n1@0-3 --verbose "
+    assert.matches("; then n1%s+restarted", shell.output(command .. "durable=true"))
     assert.not_matches("restarted", shell.output(command .. "durable=false"))
   end)
 end)

@@ -151,7 +151,7 @@ describe("scripts/lint/verdict-names", function()
     { "verdict/codes.lua", 'mark = "DOUBT"', 'mark = "DOUTB"' },
     { "verdict/codes.lua", "strict =", "strikt =" },
     { "verdict/detect/limits.lua", "location =", "locaton =" },
-    { "show/screen.lua", "run.findings", "run.problems" },
+    { "show/details.lua", "run.findings", "run.problems" },
     { "explore/search_screen.lua", "page:paragraph%(", "format.wrap(" },
     { "challenge/show.lua", "item.role", "item.rows[1].severity" },
   }) do
