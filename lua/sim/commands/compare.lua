@@ -38,6 +38,7 @@ local terminal = require "cli.terminal"
 ---@field choices sim.compare.ChoiceLabels
 ---@field title sim.Title
 ---@field header sim.compare.Header what all rows share
+---@field has_unknown_figure boolean? true if --cost or --limits names a figure that no run has
 ---@field had_limits boolean? true if the files of --merge come from a comparison with limits
 ---@field runs table<sim.compare.Row, sim.Description>? each row's run under faults. After --merge,
 ---   this field and the following fields are nil
@@ -226,7 +227,8 @@ function compare.main(opts)
   goal.cost = goal.cost or limits.message_figure(result.rows, goal)
   weigh_faults(goal, opts, result.rows)
   local unknown = why_unknown(result.rows, goal)
-  goal.picks_winner = (opts.challenge or opts.bounds) ~= nil and not unknown
+  result.has_unknown_figure = unknown ~= nil
+  goal.picks_winner = (opts.challenge or opts.bounds) ~= nil
   judge(result)
   local is_verbose = opts.verbose or opts.wide
   if opts.json then

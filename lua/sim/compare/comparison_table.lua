@@ -31,6 +31,7 @@ local statistics = require "sim.compare.statistics"
 
 ---@class (exact) sim.compare.Table
 ---@field headings string[] the headings of the cells that name a line
+---@field unnamed string? the heading of the cell that a line's `name` leaves out
 ---@field columns sim.compare.TableColumn[] the most important first
 ---@field limit_label string? the name of the line of limits, if there are any
 ---@field sections {title: string, lines: sim.compare.TableLine[]}[]
@@ -204,6 +205,7 @@ function comparison_table.of(compared)
   end
   local has_limits = lists.find(columns, function(column) return column.limit end)
   return { columns = columns, headings = has_choices and choices.headings or {},
+    unnamed = choices.has_own_graphs and choices.headings[#choices.headings] or nil,
     limit_label = has_limits and (goal.challenge and "limit of " .. goal.challenge or "limit"),
     sections = lists.map(has_choices and groups or { { title = "", lines = lines } }, section_of) }
 end

@@ -200,7 +200,9 @@ end
 ---@return sim.Mark
 ---@return string[]
 function conclusion.of(compared)
-  if compared.goal.picks_winner then
+  if compared.has_unknown_figure then
+    return "UNKNOWN", { "There is no winner, since an option names a figure that no run has." }
+  elseif compared.goal.picks_winner then
     return with_limits(compared)
   end
   local mark, headline = without_limits(compared)

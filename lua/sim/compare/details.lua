@@ -25,9 +25,12 @@ local details = {}
 local SIDES = { { key = "plain", title = "" }, { key = "faulty", title = " under faults" } }
 local GAP = "  "
 
--- The verdict has a column among the figures of the worst seed.
+-- The verdict has a column among the figures of the worst seed. So has the graph, if the scripts
+-- chose different ones.
 ---@type sim.compare.Figure
 local VERDICT = { name = "verdict", heading = "verdict" }
+---@type sim.compare.Figure
+local GRAPH = { name = "topology", heading = "topology" }
 
 ---@param cells string[]
 ---@param pad fun(text: string, width: integer): string
@@ -121,6 +124,8 @@ local function worst_cell(line, figure, goal)
   local side = assert(line.side)
   if figure == VERDICT then
     return rows_of.verdict(side)
+  elseif figure == GRAPH then
+    return side.graph and format.clean(side.graph)
   end
   local value = limits.deciding_value(side, figure, goal)
   if value and figure.unit == "ms" then -- the heading has the unit
@@ -180,7 +185,8 @@ end
 function details.add(page, compared, sign)
   local metrics = figures.distinct(lists.append(metric_figures(compared),
     lists.filter(limits.named_figures(compared.goal), function(one) return one.measure end)))
-  local shown = lists.append(lists.append({ VERDICT },
+  local leading = { VERDICT, compared.choices.has_own_graphs and GRAPH or nil }
+  local shown = lists.append(lists.append(leading,
     lists.filter(figures.kept, function(figure) return figure.heading end)), metrics)
   local function worst(line, figure) return worst_cell(line, figure, compared.goal) end
   local function mean(line, figure) return mean_cell(line, figure, sign) end

@@ -11,6 +11,7 @@ local rows_of = require "sim.compare.rows"
 ---@field headings string[] the headings of the columns that tell the choices apart
 ---@field cells table<sim.compare.Row, string[]> each row's cells in those columns
 ---@field names table<sim.compare.Row, string> the name of each row's choice, for a sentence
+---@field has_own_graphs boolean true if the scripts chose different graphs, which `names` leave out
 
 local labels = {}
 
@@ -134,6 +135,7 @@ end
 ---@param rows sim.compare.Row[]
 ---@param own string[][] the words that distinguish each row's choice
 ---@return {heading: string, cells: string[]}[]
+---@return boolean has_own_graphs # whether only the last column says that the graphs differ
 local function choice_columns(rows, own)
   local columns, graphs = {}, graphs_of(rows)
   for _, word in ipairs(own[1]) do
@@ -148,11 +150,13 @@ local function choice_columns(rows, own)
       return words[1] and table.concat(words, " ") or "default"
     end) })
   end
-  if differ(rows, function(row) return row.topology end)
-    or has_scripts and not has_topology and lists.distinct(graphs)[2] then
+  local are_given = differ(rows, function(row) return row.topology end)
+  local are_own = not (are_given or has_topology) and has_scripts ~= nil
+    and lists.distinct(graphs)[2] ~= nil
+  if are_given or are_own then
     table.insert(columns, { heading = has_topology and "graph" or "topology", cells = graphs })
   end
-  return columns
+  return columns, are_own
 end
 
 --- Returns the labels of the rows' choices.
@@ -163,7 +167,8 @@ function labels.of_choices(rows)
     return row.choice
   end
   local own, shared = differences(lists.map(rows, choice_of))
-  local columns, names, cells = choice_columns(rows, own), names_by(rows, choice_of), {}
+  local columns, has_own_graphs = choice_columns(rows, own)
+  local names, cells = names_by(rows, choice_of), {}
   for i, row in ipairs(rows) do
     cells[row] = lists.map(columns, function(column) return column.cells[i] end)
     cells[row][1] = cells[row][1] or names[row]
@@ -171,6 +176,7 @@ function labels.of_choices(rows)
       or names[row]
   end
   return { shared = table.concat(shared, " "), cells = cells, names = names,
+    has_own_graphs = has_own_graphs,
     headings = lists.map(columns, function(column) return column.heading end) }
 end
 

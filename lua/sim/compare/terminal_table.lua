@@ -222,8 +222,9 @@ function terminal_table.add(page, shown)
   local phrase_width = widest(lists.append({ shown.limit_label },
     lists.map(lines, function(line) return indent_of(shown) .. line.name end)))
   local columns, name_room = layout_of(candidates, lines, page.room, name_width, phrase_width)
+  local missing = {}
   if name_room < name_width then -- the labels cannot stand below their headings
-    heading = ""
+    heading, missing[1] = "", shown.unnamed
     for _, line in ipairs(lines) do
       names[line] = indent_of(shown) .. line.name
     end
@@ -267,7 +268,6 @@ function terminal_table.add(page, shown)
   for _, footnote in ipairs(lists.distinct(footnotes)) do
     page:paragraph(footnote, { color = "dim" })
   end
-  local missing = {}
   for place = #columns + 1, #shown.columns do
     local column = shown.columns[place]
     if column.is_important or column.figure.measure then

@@ -86,6 +86,50 @@ describe("./sim compare", function()
       { last.choice, last["setting.window"], last["setting.--loss"] })
   end)
 
+  it("names no winner if a limit or the cost has an unknown name", function()
+    local run = HUB .. "window=0.2,1 --node-count 3 --time-limit 2 --latency 100 --seeds 1 "
+    for _, goal in ipairs({ "--limits max=500,latency=300", "--limits max=5000 --cost latency" }) do
+      local got = answers(run .. goal .. " --page " .. sh:path("unknown.html"))
+      assert.equal(254, got.status)
+      assert.matches("? There is no winner", got.screen, 1, true)
+      assert.not_matches("cheapest", got.screen .. json.encode({ got.csv, got.json }))
+      assert.not_matches("is the cheapest", shell.read(sh:path("unknown.html")))
+    end
+  end)
+
+  it("says so if it has no room for the graphs that the scripts chose", function()
+    local function script(graph)
+      return sh:write(("a_long_name_for_a_%s.lua"):format(graph), ([[
+        local node = require "hearsay"
+        local values = require("hearsay.seen").new()
+        local function take(msg)
+          for _, id in ipairs(values:add(msg.body.message) and %s or {}) do
+            node.send(id, { type = "news", message = msg.body.message })
+          end
+        end
+        node.on("news", take)
+        node.on("broadcast", function(msg) take(msg) return { type = "broadcast_ok" } end)
+        node.on("topology", function() return { type = "topology_ok" } end)
+        node.on("read", function() return { type = "read_ok", messages = values } end)]])
+        :format(graph == "total" and "node.peers" or 'node.id == "n0" and node.peers or { "n0" }'))
+    end
+    local command = ("./sim compare %s %s --time-limit 2 --seeds 1 --limits all=2000 --latency 100 "
+      .. "--node-count 6"):format(script("total"), script("star"))
+    assert.matches('Add --verbose to see "topology"', sh:run(command).out, 1, true)
+    assert.matches("verdict +topology.-star.lua +valid +star .-total.lua +valid +total ",
+      sh:run(command .. " --verbose").out)
+  end)
+
+  it("takes as `reached` the lower of the two shares of test", function()
+    local run = "challenges/variants/broadcast_push_pull.lua --node-count 9 --latency 100 "
+      .. "--time-limit 5 --rate 20 --faults crash:n0@2 --json "
+    local spread = json.decode(sh:run("./sim test --no-report --store " .. sh:path("store") .. " "
+      .. run).out).spread
+    assert.is_true(spread["shown-fraction"] < spread["reached-fraction"])
+    local row = json.decode(sh:run("./sim compare --seeds 1 " .. run).out)[1]
+    assert.near(spread["shown-fraction"], row.fault_figures.reached, 1e-6)
+  end)
+
   it("exports the graph that was used, and each figure under its name in --limits", function()
     local got = answers(HUB .. "topology=star,ring --payload 1kB --limits all=5000" .. SMALL)
     for i, graph in ipairs({ "star", "ring" }) do
