@@ -131,8 +131,12 @@ local function take_option(opts, option, text, command)
   if text and command and lists.contains(command.swept or {}, option.name) then
     text = command.first_value(option.name, text)
   end
-  if text and option.joined_by and opts.given[option.name] then
-    text = opts.given[option.name] .. option.joined_by .. text
+  local earlier = text and opts.given[option.name]
+  if earlier and option.joined_by then
+    text = earlier .. option.joined_by .. text
+  elseif earlier and option.is_given_once then
+    refuse("--%s is given twice; join the lists with a comma: --%s %s", option.name, option.name,
+      kinds.quote(earlier .. "," .. text))
   end
   ---@type any, string?
   local value, hint = not option.default, nil

@@ -60,6 +60,26 @@ local function without_neutral_options(words)
   return table.move(words, i, #words, #kept + 1, kept)
 end
 
+-- Format 1 has the words that the user typed. If they repeat --faults, the run had only the last.
+---@param words string[]
+---@return string[]
+local function with_last_faults(words)
+  local kept, i, faults = {}, 1, nil
+  while words[i] and words[i] ~= "--" do
+    if words[i] == "--faults" then
+      faults, i = words[i + 1], i + 2
+    elseif words[i]:find("^%-%-faults=") then
+      faults, i = words[i]:match("=(.*)"), i + 1
+    else
+      kept[#kept + 1], i = words[i], i + 1
+    end
+  end
+  if faults then
+    table.move({ "--faults", faults }, 1, 2, #kept + 1, kept)
+  end
+  return table.move(words, i, #words, #kept + 1, kept)
+end
+
 ---@param run table the content of run.json
 ---@param results table the content of results.json
 ---@return string? # an error message that names the damaged file; nil on success
@@ -73,7 +93,7 @@ local function from_format_1(run, results)
     return "results.json: " .. why
   end
   local net = results.net
-  run.arguments = without_neutral_options(run.arguments)
+  run.arguments = with_last_faults(without_neutral_options(run.arguments))
   run.counts = { clients = counts_of(net.clients), servers = counts_of(net.servers),
     longest = net.servers["longest-line"] }
   run.start_us, run.duration_us = results["start-us"], run["duration-us"]

@@ -113,7 +113,7 @@ describe("a stored run", function()
   it("of format 1 opens", function()
     sh:run("mkdir " .. sh:path("old"))
     sh:write("old/run.json", '{"arguments":["echo.lua","--node-count","1","--nemesis","pause",'
-      .. '"--no-report","--seed=4","--rate=0.02"],'
+      .. '"--no-report","--seed=4","--rate=0.02","--faults","loss@1-2","--faults=pause@3-4"],'
       .. '"duration-us":60000000,"faults":[{"fault":"pause",'
       .. '"from-us":5000,"number":1,"silenced":["n0"],"text":"n0","to-us":7000}],"format":1,'
       .. '"script":"echo.lua","workload":"echo"}\n')
@@ -129,6 +129,7 @@ describe("a stored run", function()
     local page = assert_opens("old")
     assert.matches('"from_us":5000', page)
     assert.matches("30c7996004a9f764", page)
+    assert.matches("--faults pause@3-4", page, 1, true)
 
     sh:write("old/results.json", (results:gsub('"seed":4', '"seed":5')))
     assert.matches("results.json differs in details", sim(".", "check old").out)

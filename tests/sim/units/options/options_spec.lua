@@ -115,6 +115,8 @@ describe("options", function()
       .. "partition:n1+n2@12-15, in seconds" },
     { { "--faults", "kill@5-4" }, "--faults kill@5-4: expected faults such as kill:n3@4-9 or "
       .. "partition:n1+n2@12-15, in seconds" },
+    { { "--faults", "kill:n1@1-2", "--faults", "loss@3-4" },
+      "--faults is given twice; join the lists with a comma: --faults kill:n1@1-2,loss@3-4" },
     { { "--faults", "kil:n1@4-5" }, "--faults kil:n1@4-5: did you mean kill?" },
     { { "--faults", "reorder:n1@4-5" },
       "--faults reorder:n1@4-5: reorder does not take nodes: leave them out" },
