@@ -161,7 +161,7 @@ end
 ---@return sim.AccountItem[]
 local function items_of_failure(result)
   local shown = assert(result.shown)
-  local account = accounts.with_rerun(shown.account, shown.command)
+  local account = accounts.with_rerun(shown.account, shown.words)
   local items = account.items
   local has_cause = lists.find(items, function(item) return item.role == "cause" end)
   if shown.has_printed and not has_cause then

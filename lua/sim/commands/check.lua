@@ -107,7 +107,8 @@ local function render(run, comparison, opts)
       { workload = run.workload, program = run.script, remark = "checked again" })
     page:rule()
   end
-  result.add(page, accounts.with_rerun(accounts.of(run), run.command),
+  local words = run.command and results.command_words(run, run.opts, run.decision)
+  result.add(page, accounts.with_rerun(accounts.of(run), words),
     { store = run.store, reserved = 1 })
   page:paragraph(comparison and "results.json " .. comparison or "")
   return page:text()

@@ -167,6 +167,7 @@ local function run_once(opts, seed)
   local _, unsaved = failure.catch(store.save, run, opts.store, opts.edn)
   run.has_report = run.has_report and not unsaved
   log(run, opts)
+  io.stdout:write(seed ~= opts.run.seed and not opts.json and "\n" or "") -- after an earlier run
   io.stdout:write(opts.json and results.encode(keys.printed(run)) .. "\n" or render(run, opts))
   if opts.json then
     clone.print_note()

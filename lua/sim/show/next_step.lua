@@ -7,6 +7,7 @@ local finding = require "sim.verdict.finding"
 local lists = require "sim.base.lists"
 local printer = require "sim.options.printer"
 local program = require "cli.program"
+local sorted = require "hearsay.sorted"
 local wordings = require "sim.show.account.wordings"
 
 --- The kind of command to suggest after a run. "story" shrinks the run to show the steps that led
@@ -164,6 +165,31 @@ function next_step.of(kind, opts, where)
     return step_of("Open the report", { program.sim, "report", "--open", escape.path(where.store) })
   end
   return kind and step_of("Open the report", printer.shell_words(opts, form("test --open")))
+end
+
+--- Returns the command with which to try a remedy.
+---@param words string[] the words of the `test` command that repeats the run
+---@param options table<string, string>? the texts of the remedy's options, by name; nil if the user
+---   has to choose them
+---@return sim.NextStep
+function next_step.with_remedy(words, options)
+  if not options then
+    return step_of("Make that change to this command", words)
+  end
+  local changed = lists.append({}, words)
+  for _, name in ipairs(sorted.keys(options)) do
+    local flag, at = "--" .. name, 1
+    while changed[at] and changed[at] ~= flag and changed[at] ~= "--" do
+      at = at + 1
+    end
+    if changed[at] == flag then
+      changed[at + 1] = options[name]
+    else
+      table.insert(changed, at, flag)
+      table.insert(changed, at + 1, options[name])
+    end
+  end
+  return step_of("Try that with this command", changed)
 end
 
 -- After several runs ------------------------------------------------------------------------------

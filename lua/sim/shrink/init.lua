@@ -151,12 +151,13 @@ local function story_of(trials, needs_reloads)
 end
 
 -- Runs the initial scenario, and returns whether it fails. It adds --strict if the bug is a defect.
--- A broken invariant then ends the run, and the printed command names the same cause.
+-- A broken invariant then ends the run, and the printed command names the same cause. The second
+-- result says whether the checker itself rejects the scenario for that bug.
 local function begin(trials, opts)
   if not trials:try({ opts = opts }) then
     return false
   elseif trials.run.decision.checker_valid == false and trials.run.decision.cause == trials.bug then
-    return true
+    return true, true
   end
   trials.bug = nil
   trials:try({ opts = description.vary(opts, { strict = true }) })
@@ -198,8 +199,10 @@ function shrinker.run(opts, limits, shown)
   end)
   machine.deadline(limits.deadline)
   machine.keep_code(true)
+  local fails, is_rejected
   local found, why, status = failure.catch(function()
-    return begin(trials, opts) and shrink(trials, limits)
+    fails, is_rejected = begin(trials, opts)
+    return fails and shrink(trials, limits)
   end)
   if opts.engine.is_script and limits.deadline then -- building the story takes a few short runs
     machine.deadline(math.max(limits.deadline, machine.now() + STORY_SECONDS))
@@ -231,6 +234,9 @@ function shrinker.run(opts, limits, shown)
     table.insert(found.beyond, "outage that long by default")
   end
   local account = accounts.plain(accounts.of(run))
+  if is_rejected then -- the checker misses the bug only in a run as small as this one
+    account.overlooked = nil
+  end
   local verdict = verdicts.plain(verdicts.of_account(account))
   local notices = verdicts.limits(verdict)
   local inside = next_step.look_inside(run.opts)

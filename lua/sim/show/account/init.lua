@@ -150,13 +150,14 @@ end
 --- Returns a copy of an account for a command that does not take the options of a run. The options
 --- that its remedies name are then followed by a command that takes them.
 ---@param account sim.Account
----@param command string? the `test` command that repeats the run; nil if there is none
+---@param words string[]? the words of the `test` command that repeats the run, if there is one
 ---@return sim.Account
-function accounts.with_rerun(account, command)
+function accounts.with_rerun(account, words)
   local remedies = lists.filter(account.items, function(item) return item.role == "remedy" end)
-  local step = command and next_step.recorded("Try that with this command", command)
+  local last = remedies[#remedies]
+  local step = words and last and next_step.with_remedy(words, last.options)
   return copy_of(account, { items = lists.map(account.items, function(item)
-    return item == remedies[#remedies] and copy_of(item, { step = step }) or item
+    return item == last and copy_of(item, { step = step }) or item
   end) })
 end
 

@@ -25,6 +25,7 @@ local misreads = require "sim.diagnosis.misreads"
 ---@field timeline sim.LossTimeline? what a screen shows in place of the rows
 ---@field breakdown sim.Breakdown? the tables that explain a missed limit
 ---@field lines string[]? lines that keep their indentation, shown after the rows
+---@field options table<string, string>? the options that a remedy says to add, with their texts
 ---@field step sim.NextStep? a command that belongs to this item, shown last
 
 local items = {}

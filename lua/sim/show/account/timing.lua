@@ -142,8 +142,12 @@ function words.waits(run)
     table.insert(items, { topic = about == "options" and "remedy" or "waited",
       rows = { items_of.row(label, "remark", text, { about = about, kind = kind }) } })
   end
-  local options = wait.options and table.concat(lists.map(sorted.keys(wait.options), function(name)
-    return ("--%s %g"):format(name, wait.options[name])
+  local texts = {}
+  for name, seconds in pairs(wait.options or {}) do
+    texts[name] = ("%g"):format(seconds)
+  end
+  local options = wait.options and table.concat(lists.map(sorted.keys(texts), function(name)
+    return ("--%s %s"):format(name, texts[name])
   end), " ")
   local late = finding.with(run.findings, "delay")
   local gap = GAPS[wait.gap]
@@ -151,6 +155,7 @@ function words.waits(run)
     add("If intended", "options", ("%sTo allow this delay, add %s%s."):format(
       late.code == "late" and ("Maelstrom waits %d s before the final reads. "):format(timing.QUIET)
         or "", options, late.evidence.effects[1] and "" or " to explore"))
+    items[#items].options = texts
   elseif gap then
     local is_stuck = finding.first(run.findings, "stuck")
     add("Not tried", "options", ("%s: %s. To find out, raise %s."):format(

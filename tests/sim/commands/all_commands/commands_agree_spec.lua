@@ -102,7 +102,7 @@ describe("one judge:", function()
     assert.equal("late", explore(path, "--seeds 1").failures[1].shrunk[KEY].kind)
   end)
 
-  it("challenge and check name a command that takes the option of their remedy", function()
+  it("challenge and check name a command that has the option of their remedy", function()
     sh:write("late.lua", LATE)
     sh:run(("ln -sf %s/sim ."):format(shell.quote(sh.root)), { cwd = sh.folder })
     for _, words in ipairs({ "challenge 3b late.lua --seeds 1",
@@ -110,7 +110,8 @@ describe("one judge:", function()
       local out = sh:run("./sim " .. words, { cwd = sh.folder }).out:gsub("\\\n", "")
       local option = shell.flat(out):match("add (%-%-quiet%-time %d+)")
       local command = out:match("Try that with this command:%s+([^\n]*)")
-      assert.equal(0, sh:run(command .. " " .. option, { cwd = sh.folder }).status, command)
+      assert.matches(option, command, 1, true)
+      assert.equal(0, sh:run(command, { cwd = sh.folder }).status, command)
     end
   end)
 

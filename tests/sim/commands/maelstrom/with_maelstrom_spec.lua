@@ -189,6 +189,12 @@ describe("a command of Maelstrom's without an option that it needs", function()
     assert.not_matches("Maelstrom needs", test(script .. " --node-count 3"))
   end)
 
+  it("gets the names in the script's graph file, quoted for a shell", function()
+    local edges = sh:write("cities.csv", "Chicago,New York\n")
+    assert.matches('Maelstrom needs --nodes "Chicago,New York"',
+      test("challenges/broadcast_3e.lua topology=" .. edges), 1, true)
+  end)
+
   it("is named by report and check if Maelstrom stored nothing", function()
     sh:run("rm -rf store", { cwd = sh.folder })
     assert_both_say("It needs -w, as in -w broadcast")

@@ -55,6 +55,11 @@ describe("./sim test", function()
     end
   end)
 
+  it("leaves an empty line between runs", function()
+    assert.matches("^ echo[^\n]*seed 1\n.*[^\n]\n\n echo[^\n]*seed 2\n",
+      sim("challenges/echo_1.lua --time-limit 1 --test-count 2").out)
+  end)
+
   -- Values stay where they are in 3a, so a run with several nodes and reads is invalid.
   it("exits with the worst verdict of its runs: invalid, then unknown, then valid", function()
     local arguments = "challenges/broadcast_3a.lua --rate 0.1 --time-limit 20 --node-count 2 "
