@@ -84,6 +84,12 @@ describe("an edge list", function()
     { "source,target\na,\u{20BB7}\n", "a~\u{20BB7}" }, { "Ann,Bob\nBob,Nan\n", "Ann~Bob Bob~Nan" },
     { "node1 node2\nnode2 node3\n", "node1~node2 node2~node3" }, { "node1 node2\na b\n", "a~b" },
     { "source,target\nsw-1,1\n", "n1~sw-1" },
+    { "source,target,max_latency,latency\na,b,90,5\n", "a~b:5" },
+    { "from,to,p99 latency,rtt\na,b,90,8\n", "a~b:4" },
+    { "Source,Target,Start,End\na,b,2001,2002\n", "a~b" },
+    { "from_region,source,to_region,target\neu,a,us,b\n", "a~b" },
+    { "| from | to |\n|:-:|:-:|\n| a | b |\n", "a~b" }, { "from|to\n-|-\na|b\n", "a~b" },
+    { "source target\n5 4\n4 3\n3 2\n2 1\n1 5\n", "n1~n2 n1~n5 n2~n3 n3~n4 n4~n5" },
   })
 
   refuses("graph.txt", {
@@ -97,6 +103,12 @@ describe("an edge list", function()
     { "# a path\n4 3\n1 2\n2 3\n1 4\n", 'line 2: is "4 3" a link' },
     { "city1,city2\nparis,london\nlondon,boston\n", 'line 1: is "city1 city2" a link' },
     { "My graph\nsource target\na b\n", "Put # before a title" },
+    { "5 4\n4 3\n3 2\n2 1\n1 5\n", 'If so, put a header that names the columns "source"' },
+    { "a\tb\t5\nb c 7\n", 'line 2: expected two nodes and perhaps a latency, got "b c 7". Use' },
+    { "from_region,from_zone,to_region,to_zone\neu,a,us,b\n",
+      'line 1: does a link begin at "from_region" or at "from_zone"?' },
+    { "start,end,src,dst\n1,2,a,b\n", 'line 1: does a link begin at "start" or at "src"?' },
+    { "source,target\n1,n1\nn1,2\n", 'line 2: are "n1" and "1" one node?' },
     { "a-b 5\nb-c 5\n", 'line 1: is "a-b 5" a link' },
     { "a b\nB c\na c\n", 'line 2: are "B" and "b" one node?' },
     { 'source,target\nn0,"n1,n2"\n', 'line 2: is "n1 n2" one node?' },
@@ -120,6 +132,10 @@ describe("a matrix", function()
     { "a;b;c\n0;1,5;0\n0;0;2\n0;0;0\n", "a~b:1.5 b~c:2" },
     { "0,1,2\n0,1,0\n1,0,1\n0,1,0\n", "n0~n1 n1~n2" },
     { "rtt (s),a,b\na,0,1\nb,1,0\n", "a~b:500", "halved" },
+    { "  a b c\na 0\nb 5 0\nc 7 9 0\n", "a~b:5 a~c:7 b~c:9" },
+    { "  a b c\na - 5 7\nb - - 9\nc - - -\n", "a~b:5 a~c:7 b~c:9" },
+    { "weight,a,b\na,0,1\nb,1,0\n", "a~b" }, { "cost (ms),a,b\na,0,2\nb,2,0\n", "a~b:2" },
+    { "| | a | b |\n|:-|:-:|-:|\n| a | - | 5 |\n| b | 5 | - |\n", "a~b:5" },
     { ",u,v\nu,0,5\nv,5,0\n", "u~v:5" },
     { "0 17 32 44\n17 0.2 0 20\n32 15 0 9\n44 20 9 0.1\n",
       "n0~n1:17 n0~n2:32 n0~n3:44 n1~n2:15 n1~n3:20 n2~n3:9" },
@@ -133,6 +149,11 @@ describe("a matrix", function()
     { ",a,b\na,0,5\nb,5,0,7\n", "line 3: the row is longer than the header" },
     { ",a,b\na,0,5\nb,5,0\nTotal,5,5\n", "line 4: a row or a column of sums" },
     { ",a,ZÜRICH\na,0,5\nZürich,5,0\n", 'line 3: are "Zürich" and "ZÜRICH" one node?' },
+    { "  a b c\na 0   8\nb   0 9\nc 8 9 0\n", "line 2: the row has too few cells" },
+    { "  a b c\na - 5 7\nb   - 9\nc     -\n", "line 3: the row has too few cells" },
+    { "  b c d\na 5 2 1\nb   3 8\nc     4\n", "Write - in each blank cell" },
+    { "km,a,b\na,0,500\nb,500,0\n", 'line 1: "km" is no latency' },
+    { "Bandwidth (Mbps),a,b\na,0,40\nb,40,0\n", 'line 1: "Bandwidth (Mbps)" is no latency' },
     { "city,x,y\nparis,1,2\nrome,3,4\n", "line 1: no column has the name of a row" },
   })
 end)
@@ -144,6 +165,10 @@ describe("a list of neighbours", function()
     { "0 1 2\n1 0 2\n2 0 1\n", "n0~n1 n0~n2 n1~n2" },
     { 'a: b, c\nb: "New York"\nd:\n', "New York~b a~b a~c d" },
     { "n0: ['n1', \"n2\"] and n3\n", "n0~n1 n0~n2 n0~n3" },
+    { "London: Paris, New York\nParis: London\n", "London~New York London~Paris" },
+    { "a: b, c and d\nb: c d,\n", "a~b a~c a~d b~c b~d" },
+    { "rack-1: 1 2\nrack-2: 2\n", "n1~rack-1 n2~rack-1 n2~rack-2" },
+    { "a: b 20\n20:\n", "a~b a~n20" },
     { 'node,neighbors\nn0,"n1,n2"\nn1,n2\nn2,\n', "n0~n1 n0~n2 n1~n2" },
     { "Node;Peers;Region\na;b c;east\nb;c;west\nc;;west\n", "a~b a~c b~c" },
     { "node,neighbours\n0,1,2\n1,3,4\n2,5\n", "n0~n1 n0~n2 n1~n3 n1~n4 n2~n5" },
@@ -156,6 +181,13 @@ describe("a list of neighbours", function()
 
   refuses("graph.txt", {
     { "a: b, c\nb: a, c\nd: none\n", 'line 3: is "none" one node?' },
+    { "a: b 5ms, c 7ms\n", "line 1: is 5ms a neighbour or a latency?" },
+    { "a: b 5 msec, c 7 msec\n", "line 1: is 5 a neighbour or a latency?" },
+    { "a: b 20\nb: c 30\n", "line 1: is 20 a neighbour or a latency?" },
+    { "0: 1 2.5\n", "line 1: is 2.5 a neighbour" }, { "a-b: 5\n", "line 1: is 5 a neighbour" },
+    { '"New York": Rome\nOslo: New York\n', 'line 2: is "New York" one node?' },
+    { "New York: Oslo, Rome\nOslo: New York, Rome\n", "Put names with spaces in quotes" },
+    { "hub: n1..n4\n", 'line 1: is "n1..n4" one node?' },
     { "node,neighbors\na,b,20\nb,c,30\n", "line 2: is 20 a neighbour or a latency?" },
     { "node,neighbors\na,b c\nb,a\n", 'line 2: is "b c" one node?' },
     { "id,peer 1,peer 2\n1,a,b\n2,b,c\n", 'line 1: does "id" number the nodes or the links?' },
@@ -174,6 +206,7 @@ describe("a file of arrows", function()
 
   refuses("graph.txt", {
     { "0 -> 1\n1 -> 2 3\n", "line 2: is the last number a neighbour or a latency?" },
+    { "New York - Boston\n", 'got "New York - Boston". Put names with spaces in quotes' },
     { "a -> b\nb -> New York\n", "Put names with spaces in quotes" },
   })
 end)
@@ -193,6 +226,8 @@ describe("JSON", function()
 
   refuses("graph.json", {
     { '{\n"n0": ["n1"],\n}', "line 3: expected a graph in JSON" },
+    { '{"nodes": [{"id": [0, 0]}], "edges": [{"source": [0, 0], "target": [0, 0]}]}',
+      "node 1: the id of a node must be a string or a number" },
     { '{"a": {"b": 5}}', 'the entry "a": expected neighbours' },
     { "[[0, 1, 1], [1, 0, 0], [1, 0, 0]]", "link 1: is it a link?" },
     { '{"nodes": ["a"], "links": [["a", "x"]]}', 'link 1: there is no node with the id "x"' },

@@ -22,7 +22,7 @@ end
 ---@return any
 local function is_empty(line)
   return not line:find('[^%s,;|"]') or line:find("^[%s|:]*%-%-[%s|:-]*$") or line:find("^```")
-    or line:find('^"?sep=')
+    or line:find("^[%s|:-]*$") and line:find("|") or line:find('^"?sep=')
 end
 
 --- Iterates over the lines that have content. For each, it returns the text, the line's number, and

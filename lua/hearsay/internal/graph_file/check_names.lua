@@ -5,7 +5,7 @@ local refuse = require "hearsay.internal.graph_file.refuse"
 
 local NO_NODE = { "none", "(none)", "null", "nil", "nan", "n-a", "#n-a", "-", "--", "–", "—" }
 
--- Whether a name looks like several nodes, as "n1 n2" does, or like the end of "(a, b)".
+-- Whether a name looks like several nodes, as "n1 n2" and "n1..n4" do, or like the end of "(a, b)".
 ---@param name string
 ---@param graph hearsay.graph_file.Links
 ---@return any
@@ -15,6 +15,7 @@ local function is_list(name, graph)
     return graph.by_spelling[word] or word:find("^n%d+$")
   end)
   return words[2] and #nodes == #words or name:find("^n%d+%-n%d+$") or name:find("^[^(%[]*[)%]]$")
+    or name:find("..", 1, true) or name:find("…")
 end
 
 --- Refuses ambiguous names in a file that does not declare its nodes: two spellings of one name, a

@@ -9,7 +9,7 @@ local refuse = require "hearsay.internal.graph_file.refuse"
 local sorted = require "hearsay.sorted"
 
 local THIRD = { title = "the third column" }
-local FIX = 'Put # before a title or a count, and name the columns in a header: "source", "target"'
+local HEADER = 'a header that names the columns "source" and "target"'
 
 local edge_list = {}
 
@@ -20,6 +20,9 @@ local edge_list = {}
 ---@return hearsay.graph_file.Header?
 function edge_list.bare_header(rows, mentions)
   local first = rows[1]
+  if rows[2] and not rows[2][2] and latencies.number(first[3] or "") then
+    return nil -- this is a link, and the next line has another separator
+  end
   local has_ids = table.concat(first, " "):find("^n%d+ n%d+")
   local is_apart = not (has_ids or mentions[first[1]] or mentions[first[2]])
   for column = 3, is_apart and rows[2] and first[1] ~= "" and #first or 0 do
@@ -33,7 +36,9 @@ function edge_list.bare_header(rows, mentions)
     return not (#row == 2 and row[1]:find("^[^-]+%-+[^-]+$") and latencies.number(row[2]))
   end)
   if not first.attributes and (rows[2] and (is_apart or counts) or joins_ends) then
-    refuse(first.line, 'is "%s" a link between two nodes? ' .. FIX, table.concat(first, " "))
+    refuse(first.line, 'is "%s" a link between two nodes? If so, put %s above it. If it is a '
+      .. "header, use those names. Put # before a title or a count", table.concat(first, " "),
+      HEADER)
   end
   return nil
 end
@@ -54,7 +59,11 @@ end
 function edge_list.read(rows, header, graph)
   local from, to, width = 1, 2, 3
   local column, field = 3, THIRD ---@type integer?, hearsay.graph_file.Field?
-  if header then
+  if header and header.rival then
+    refuse(header.row.line, 'does a link begin at "%s" or at "%s"? Name the columns with its ends '
+      .. '"source" and "target", and delete the other pair', header.row[header.from],
+      header.row[header.rival])
+  elseif header then
     from, to = header.from, assert(header.to)
   end
   if header and header.row[3] then
@@ -67,8 +76,9 @@ function edge_list.read(rows, header, graph)
     if (row[from] or "") == "" or (row[to] or "") == ""
       or #row > (row.attributes and not header and 2 or width) then
       refuse(row.line, 'expected two nodes and %s, got "%s". Use one separator, and quote names '
-        .. "that contain it. " .. FIX, header and "the header's columns" or "perhaps a latency",
-        table.concat(row, '", "'))
+        .. "that contain it" .. (not header and row[4] and ". More columns need " .. HEADER or "")
+        .. (i == 1 and ". Put # before a title or a count" or ""),
+        header and "the header's columns" or "perhaps a latency", table.concat(row, '", "'))
     elseif row.attributes and not row[column] then
       graph:link_with(row[from], row[to], row.line, attributes_of(row.attributes))
     else

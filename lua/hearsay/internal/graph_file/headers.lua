@@ -1,12 +1,14 @@
 --- Recognizes a header that names the ends of each link, or a node and its neighbours.
 
 local latencies = require "hearsay.internal.graph_file.latencies"
+local add_to = require("hearsay.internal.lists").add
 
 ---@class hearsay.graph_file.Header
 ---@field row hearsay.graph_file.Row
 ---@field from integer the column with the first end of each link, or with the node
 ---@field to? integer the column with the second end
 ---@field lists? table<integer, true> the columns with neighbours
+---@field rival? integer a later column that could be the first end, in another pair of columns
 
 local ROLES = {}
 for role, words in pairs({
@@ -36,20 +38,23 @@ function headers.find(row)
     if tonumber(heading) then
       return nil
     elseif role then
-      exact[role] = exact[role] or column
+      add_to(exact, role, column)
       lists[column] = role == "list" or role == "numbered" or nil
     elseif latencies.field_of(heading, "") then
       has_latency = true
     elseif of_first_word then -- as in "Source Region"
-      loose[of_first_word] = loose[of_first_word] or column
+      add_to(loose, of_first_word, column)
     end
   end
   local from, list = exact.from or loose.from, exact.list or exact.numbered
   local to = exact.to or loose.to or has_latency and list
   if from and to then
-    return { row = row, from = from, to = to }
+    local pair = (row[from[1]] .. " " .. row[to[1]]):lower()
+    local is_clear = pair == "source target" or pair == "from to" or not to[2]
+    return { row = row, from = from[1], to = to[1], rival = not is_clear and from[2] or nil }
   end
-  return list and (from or exact.name) and { row = row, from = from or exact.name, lists = lists }
+  from = from or exact.name
+  return list and from and { row = row, from = from[1], lists = lists }
 end
 
 return headers

@@ -17,6 +17,16 @@ local function text_of(value)
   return (type(value) == "string" or type(value) == "number") and tostring(value) or nil
 end
 
+-- Refuses an id that is a list or an object, as in networkx's grids.
+---@param id any
+---@param place hearsay.graph_file.Place
+local function check_id(id, place)
+  if id ~= json.null and type(id) == "table" then
+    refuse(place, "the id of a node must be a string or a number. In networkx, call "
+      .. "convert_node_labels_to_integers before you save the graph")
+  end
+end
+
 -- Converts the entries of a list of nodes or of links. A node may be just its id, and a link may be
 -- a list of its ends and perhaps its latency or its attributes.
 ---@param list any
@@ -26,6 +36,9 @@ local function items_of(list, kind)
   local items = {}
   for i, entry in ipairs(json.is_array(list) and list or {}) do
     local place, fields = ("%s %d"):format(kind, i), { id = text_of(entry) }
+    if type(entry) == "table" then
+      check_id(entry[kind == "node" and "id" or "source"] or entry[1], place)
+    end
     if json.is_array(entry) then
       local is_square = #entry == 3 and #list == 3 and math.type(entry[1]) and math.type(entry[3])
       if #entry > 3 or is_square then

@@ -62,6 +62,7 @@ function Latencies.field_of(name, title)
     has[KINDS[word] or "other"], unit = true, UNITS[word] or unit
   end
   local rank = has.round_trip and 4 or has.one_way and 2 or unit and not has.other and 6
+  rank = rank and has.other and rank + 3 or rank -- so that "latency" comes before "max latency"
   return rank and not has.spread and { title = title, unit = unit, is_round_trip = has.round_trip,
     rank = has.typical and rank - 1 or rank } or nil
 end

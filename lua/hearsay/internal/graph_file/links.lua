@@ -62,6 +62,9 @@ function Links:node(written, place)
     self:check_count(#self.nodes)
   elseif self.by_id[id].signs ~= signs then
     refuse(place, '"%s" differs from another name only in a comma or a slash; rename one', written)
+  elseif self.by_id[id].name ~= name then
+    refuse(place, 'are "%s" and "%s" one node? Spell them alike, or rename one', name,
+      self.by_id[id].name)
   end
   self.by_spelling[written] = self.by_id[id]
   return self.by_id[id]

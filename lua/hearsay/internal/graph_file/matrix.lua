@@ -12,6 +12,8 @@ local refuse = require "hearsay.internal.graph_file.refuse"
 local WORDS = { [""] = 0, ["-"] = 0, ["–"] = 0, ["—"] = 0, inf = 0, infinity = 0, nan = 0,
   na = 0, ["n/a"] = 0, none = 0, null = 0, ["false"] = 0, ["true"] = 1 }
 local SUMS = { "total", "sum", "average", "mean", "median" }
+local NO_LATENCIES = lists.matches("weight weights cost costs price distance distances dist km mi "
+  .. "miles hops bandwidth capacity throughput bps kbps mbps gbps mbit gbit loss jitter", "%S+")
 
 local matrix = {}
 
@@ -132,11 +134,46 @@ local function check_lone_rows(names, body)
   end
 end
 
+-- Spaces do not show which cell of a short row is blank, unless the rows are a lower triangle.
+---@param body hearsay.graph_file.Row[]
+---@param width integer
+local function check_blanks(body, width)
+  local is_triangle = true
+  for i, row in ipairs(body) do
+    is_triangle = is_triangle and #row == #body[1] + i - 1
+  end
+  local short = not is_triangle and lists.find(body, function(row) return #row < width end)
+  if short then
+    refuse(short.line, "the row has too few cells, and spaces do not show which are blank. Write - "
+      .. "in each blank cell, or separate the cells with commas")
+  end
+end
+
+-- Returns the field for the cells' latencies, or nil if the cells only say which nodes are linked.
+---@param corner string
+---@param line integer the corner's line
+---@param has_bits boolean whether all cells are 0 or 1
+---@return hearsay.graph_file.Field?
+local function field_of_cells(corner, line, has_bits)
+  local field = latencies.field_of(corner, "its cells")
+  if field or has_bits then
+    return field
+  end
+  for word in corner:lower():gmatch("%a+") do
+    if lists.contains(NO_LATENCIES, word) then
+      refuse(line, '"%s" is no latency. Write "latency" there if the cells are latencies, and '
+        .. "otherwise 1 for each link and 0 in the other cells", corner)
+    end
+  end
+  return { title = "its cells" }
+end
+
 --- Reads the rows, and returns whether they are a matrix.
 ---@param rows hearsay.graph_file.Row[]
+---@param separator string
 ---@param graph hearsay.graph_file.Links
 ---@return boolean
-function matrix.read(rows, graph)
+function matrix.read(rows, separator, graph)
   local head, body, left, names = rows[1], table.move(rows, 2, #rows, 1, {}), 1, {}
   if has_names(head, body) then
     left, names = 2, named_columns(head, body)
@@ -152,8 +189,11 @@ function matrix.read(rows, graph)
   else
     return false
   end
-  local field = left == 2 and latencies.field_of(names[1], "its cells")
-    or not all_entries(body, left, is_bit) and { title = "its cells" } or nil
+  if separator == " " then
+    check_blanks(body, #names)
+  end
+  local corner = left == 2 and names[1] or ""
+  local field = field_of_cells(corner, head.line, all_entries(body, left, is_bit))
   for column = left, #names do
     graph:node(names[column], head.line).is_listed = true
   end

@@ -27,7 +27,8 @@ return function(text, graph)
   elseif first:find("^%s*{") then
     require("hearsay.internal.graph_file.json")(text, graph)
     return
-  elseif arrows.parse(first) or first:find("^%s*[^%s,;]+:%s") then
+  elseif arrows.parse(first) or arrows.joins_words(first) or first:find("^%s*[^%s,;]+:%s")
+    or first:find('^[^,;|\t{"]+:%s') then
     arrows.read(text, graph)
   else
     read_table(text, cells.separator(first), graph)

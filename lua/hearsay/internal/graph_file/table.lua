@@ -80,7 +80,7 @@ return function(text, separator, graph)
   elseif header and not (mentions[rows[1][header.from]] or mentions[rows[1][header.to]])
     and not (rows[2] and lists.contains(rows[1], rows[2][1]) and rows[2][1] ~= "") then
     edge_list.read(rows, header, graph)
-  elseif not (neighbours.read_rows(rows, graph) or matrix.read(rows, graph)) then
+  elseif not (neighbours.read_rows(rows, graph) or matrix.read(rows, separator, graph)) then
     header = edge_list.bare_header(rows, mentions)
     local may_be_aligned = separator == "\t" and not header
     edge_list.read(may_be_aligned and lists.map(rows, without_gaps) or rows, header, graph)
