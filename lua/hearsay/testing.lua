@@ -22,11 +22,9 @@
 -- @module hearsay.testing
 
 local c_module = require "sim.program.c_module"
+local check = require "sim.diagnosis.spec_mistakes"
 local clusters = require "sim.run.cluster"
-local crashes = require "sim.program.crashes"
-local declared = require "sim.graph.declared"
 local expect = require "hearsay.internal.expect"
-local facts = require "sim.diagnosis.facts"
 local failure = require "hearsay.internal.failure"
 local fidelity = require "sim.diagnosis.fidelity"
 local footprint = require "sim.program.footprint"
@@ -42,11 +40,10 @@ local own_services = require "sim.services.declared"
 local parameters = require "hearsay.internal.parameters"
 local probe = require "sim.program.probe"
 local program = require "cli.program"
-local refusals = require "sim.diagnosis.refusals"
 local scope = require "hearsay.scope"
 local script_files = require "hearsay.internal.script_files"
 local sorted = require "hearsay.sorted"
-local spec_hints = require "sim.diagnosis.spec_hints"
+local spec_failures = require "sim.diagnosis.spec_failures"
 local worlds = require "hearsay.world"
 
 local Nodes = {}
@@ -193,61 +190,8 @@ function testing.load(script, options)
   return cluster, message
 end
 
--- Prints a warning, and keeps it for the message of a failure.
-local function warn(self, text)
-  table.insert(self.warnings, text)
-  io.stderr:write("hearsay.testing: warning: ", text, "\n")
-end
-
 local function fail(text)
   error(text, 0)
-end
-
--- The incidents of a cluster that prove a bug, as in sim.verdict.detect.defects.
-local DEFECTS = { "second reply", "unknown request" }
-
--- Reports what has gone wrong in the nodes since the last call.
-local function check(self)
-  if not self.is_strict then
-    return
-  end
-  local broken = self.world:broken()
-  if broken.first and not self.has_broken then
-    self.has_broken = true
-    self.on_mistake(broken.first.node .. " " .. facts.describe_broken(broken, self.start_us))
-  end
-  local refusal = not self.has_refused and refusals.find(self.world)[1]
-  if refusal then
-    self.has_refused = true
-    self.on_mistake(refusal.node .. ": " .. refusals.describe(refusal))
-  end
-  for _, kind in ipairs(DEFECTS) do
-    local incident = self.cluster.first_incidents[kind]
-    if incident and not self.is_excused[kind] then
-      self.is_excused[kind] = true -- it is reported once
-      self.on_mistake(incident.node .. ": " .. format.clean(incident.text))
-    end
-  end
-  local ignored = not self.has_warned.ignored and spec_hints.ignored_node(self.cluster)
-  if ignored then
-    self.has_warned.ignored = true
-    warn(self, ignored)
-  end
-  for _, id in ipairs(self.ids) do
-    local news = self.world:log(id, self.checked_bytes[id])
-    self.checked_bytes[id] = (self.checked_bytes[id] or 0) + #news
-    local warning = not self.has_warned.node and news:match("hearsay: warning ([^\n]+)")
-    if warning then
-      self.has_warned.node = true
-      warn(self, id .. ": " .. format.clean(warning))
-    end
-    local _, first = crashes.find(news)
-    local uncaught = first and self.world:activity(id).uncaught -- a script may log a caught error
-    if uncaught and uncaught > (self.uncaught[id] or 0) then
-      self.uncaught[id] = uncaught
-      self.on_mistake(("script error on %s: %s"):format(id, format.clean(first)))
-    end
-  end
 end
 
 -- Sends each node a topology message, now and after each restart.
@@ -270,85 +214,6 @@ local function note_request(self, body)
   self.has_sent_topology = self.has_sent_topology
     or type(body) == "table" and body.type == "topology"
   return body
-end
-
--- Says what is wrong with the neighbours of the nodes, since that may be why a test fails.
-local function graph_hint(self)
-  local id = lists.find(self.ids, function(one) return self.world:is_running(one) end)
-  local incident = fidelity.find(self.cluster)[1]
-  if incident then
-    return "Note that " .. incident.summary
-  elseif id and self.ids[2] and not self.has_sent_topology
-    and lists.contains(self.world:types(id), "topology")
-    and not declared.of(self.world).is_own then
-    return 'The nodes got no "topology" message'
-  end
-  return nil
-end
-
--- Returns what `test` would say about the nodes, and why the latest request that timed out did.
-local function script_hints(self)
-  local hints = spec_hints.find(self.cluster, self.start_us)
-  if not self.has_warned.ignored then
-    lists.append(hints, { spec_hints.ignored_node(self.cluster) })
-  end
-  lists.append(hints, self.warnings)
-  return lists.append(hints, { self.why_unanswered })
-end
-
--- `nodes`: the cluster of the running test, unless an error has given its hint. `raised`: whether
--- the function of its last `eventually` raised an error.
-local latest = {}
-
-local RAISED_IN_WAIT = "nodes:eventually stops at the first error or failed assertion in its "
-  .. "function. To keep waiting, return false from it; return true when the condition holds"
-
--- Returns the hints for the test that has just failed.
-local function hints_of_failure()
-  if not latest.nodes then
-    return {}
-  end
-  local hints = script_hints(latest.nodes)
-  local last = latest.raised and RAISED_IN_WAIT or graph_hint(latest.nodes)
-  return lists.append(hints, { last and format.clean(last) })
-end
-
--- Appends hints to the message of a failure. If a hint begins with the mistake that has failed the
--- test, only its other lines are appended, such as the script's source line.
-local function with_hints(message, hints)
-  local parts = { message }
-  for _, hint in ipairs(hints) do
-    local first, rest = hint:match("^([^\n]*)(.*)")
-    table.insert(parts, message:find(first, 1, true) and rest or "\nnote: " .. hint)
-  end
-  return table.concat(parts)
-end
-
--- Under busted, adds the hints to the message of each failure, so that every report has them.
-local function hint_after_failure(self)
-  local busted = package.loaded.busted
-  latest.nodes, latest.raised = self, false
-  if latest.is_subscribed or type(busted) ~= "table" or not busted.subscribe then
-    return
-  end
-  latest.is_subscribed = true
-  -- A subscriber cannot change a message. So this one comes first, and publishes a longer message
-  -- in place of the original. Its second result says whether busted calls the other subscribers.
-  for _, channel in ipairs({ { "failure", "it" }, { "error", "it" }, { "error" } }) do
-    busted.subscribe(channel, function(element, parent, message, trace)
-      local is_open, hints = pcall(hints_of_failure)
-      latest.nodes = nil
-      if not (is_open and hints[1] and type(message) == "string") then
-        return nil, true
-      end
-      busted.publish(channel, element, parent, with_hints(message, hints), trace)
-      return nil, false
-    end, { priority = 1 })
-  end
-  busted.subscribe({ "test", "end" }, function()
-    latest.nodes = nil
-    return nil, true
-  end)
 end
 
 local OPTIONS = { nodes = true, args = true, seed = true, latency = true, latency_dist = true,
@@ -396,8 +261,7 @@ end
 --   before it runs its tasks and timers, as on a busy machine
 -- @tparam[opt] integer options.max_line bytes of the longest message between nodes, as --max-line
 -- @tparam[opt=false] boolean options.disk sets `node.has_disk`, as on real machines, so that
---   scripts
---   store their data by default. `log.open` works without it too
+--   scripts store their data by default. `log.open` works without it too
 -- @tparam[opt] table options.services a list of services that the nodes can call, each from
 --   `service` of sim.workloads
 -- @tparam[opt=true] boolean options.init false leaves it to the test
@@ -451,7 +315,7 @@ function testing.start(script, options)
     io.stderr:write("hearsay.testing: warning: ", incident.kind, ": ", incident.node, ": ",
       format.clean(incident.text), "\n")
   end
-  hint_after_failure(self)
+  spec_failures.watch(self)
   check(self)
   return self
 end
@@ -674,9 +538,9 @@ end
 
 -- Calls the condition of `eventually`. It has no pcall, so that an error keeps its traceback.
 local function try_condition(holds)
-  latest.raised = true
+  spec_failures.latest.raised = true
   local returned = table.pack(holds())
-  latest.raised = false
+  spec_failures.latest.raised = false
   return returned
 end
 
@@ -686,7 +550,7 @@ local function why_timed_out(self, returned)
   if returned.n == 0 then
     return "the function returned nothing, and must return true. Assertions that pass do not count"
   end
-  local hint = graph_hint(self)
+  local hint = spec_failures.graph_hint(self)
   return ("the function returned %s, and must return true%s"):format(returned[1],
     hint and ". " .. hint or "")
 end
@@ -705,9 +569,10 @@ function Nodes:eventually(bound, holds)
   local returned = try_condition(holds)
   while not returned[1] do
     if self:now() - start >= bound then
-      local why = table.concat({ why_timed_out(self, returned), table.unpack(script_hints(self)) },
+      local hints = spec_failures.script_hints(self)
+      local why = table.concat({ why_timed_out(self, returned), table.unpack(hints) },
         "\n")
-      latest.nodes = nil
+      spec_failures.latest.nodes = nil
       error(("the condition did not hold within %g s: %s"):format(bound, why), 2)
     end
     self:run(bound / 100)
