@@ -158,12 +158,13 @@ describe("a script's error", function()
   end)
 
   it("has its line on the simulator's screen #simulator #slow", function()
-    for field, words in pairs({ ["msg.a.b"] = "Script errors", ["msg.echo"] = '"body.echo"' }) do
+    for field, words in pairs({ ["msg.a.b"] = "mine.lua:3: attempt to index",
+      ["msg.echo"] = '"body.echo"' }) do
       script('node.on("echo", function(msg) return { type = "echo_ok",\necho = ' .. field
         .. " } end)")
       local out = sh:run(sh.root .. "/sim test mine.lua --time-limit 1", { cwd = sh:path("") }).out
       has(words, out)
-      has("mine.lua:3 | echo = " .. field, out)
+      has("3 | echo = " .. field, out)
     end
   end)
 end)

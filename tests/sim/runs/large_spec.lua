@@ -121,12 +121,19 @@ node.on("own", function(msg) print(msg.body.topology[1], msg.body.node_ids[1]) e
   end)
 
   it("has the same messages, and keeps the long requests out of its journal", function()
-    local small, large = both("challenges/broadcast_3e.lua",
+    local small, large = both("challenges/variants/broadcast_plain_rounds.lua",
       "--node-count 120 --rate 20 --time-limit 2 --latency 20 --nemesis kill")
     assert.equal(small.fingerprint, large.fingerprint)
     assert.same(small.results, large.results)
     assert.truthy(small.journal:find('"type":"topology"', 1, true))
     assert.is_nil(large.journal:find('"type":"topology"', 1, true))
+  end)
+
+  it("has the same history and traffic, although init brings the script's graph", function()
+    local small, large = both("challenges/broadcast_3e.lua",
+      "--node-count 120 --rate 20 --time-limit 2 --latency 20 --nemesis kill")
+    assert.same(small.history, large.history)
+    assert.same(small.results.net.servers, large.results.net.servers)
   end)
 
   it("sends each of 1,001 nodes only a reference, and lets it follow that with little code",
