@@ -18,9 +18,16 @@ local states = require "hearsay.raft.state"
 
 local TICK = 1.1 -- seconds; a clock that counts whole seconds has moved by then
 local ITEMS, LENGTH = 1, 2 -- the steps of a path that are not keys
+local MAX_ADDED = 1000 -- hashes of added values; they must fit into one record of the journal
 
 --- Gets the hash of a path, the hash of that path with its value, and the path's first key.
 ---@alias raft.ValueVisitor fun(path: integer, value: integer, field?: string)
+
+---@class raft.Losses
+---@field has_lost boolean
+---@field field? string The first key of a lost value's path.
+---@field added? integer[] The hashes of the values that only the state has, unless there are none
+---  or too many.
 
 local losses = {}
 
@@ -48,29 +55,50 @@ local function each_value(next_line, has_one_part, visit)
   end
 end
 
+---@param counts table<integer, integer> how much more often the state has a value than the snapshot
+---@return integer[]?
+local function list_added(counts)
+  local added = {}
+  for value, count in pairs(counts) do
+    dispatch.next_slice()
+    if count > 0 then
+      table.insert(added, value)
+      if #added > MAX_ADDED then
+        return nil
+      end
+    end
+  end
+  table.sort(added)
+  return added[1] and added or nil
+end
+
 --- Compares the log's snapshot with the state that has just loaded it. If values are gone, this
 --- waits for a second, to see whether `save` reads a clock.
 ---@param log raft.Log
 ---@param state raft.State
+---@param droppable? integer[] the hashes of values that may be gone: `added` of an earlier result
 ---@param goes_on? fun(): boolean see snapshot_text.in_steps
----@return boolean has_lost
----@return string? field the first key of a lost value's path
-function losses.find(log, state, goes_on)
+---@return raft.Losses
+function losses.find(log, state, droppable, goes_on)
   local function each(next_line, visit)
     each_value(snapshot_text.in_steps(next_line, goes_on), state.has_one_part, visit)
   end
-  local counts, lost = {}, {}
+  local counts, lost, may_drop = {}, {}, {}
+  for _, value in ipairs(droppable or {}) do
+    may_drop[value] = true
+  end
   each(state:lines(), function(_, value) counts[value] = (counts[value] or 0) + 1 end)
   local stored = log.snapshots:lines(log.snapshot)
   stored() -- skip the snapshot's header
   each(stored, function(path, value, field)
     counts[value] = (counts[value] or 0) - 1
-    if counts[value] < 0 then
+    if counts[value] < 0 and not may_drop[value] then
       lost[path] = { field = field, drift = 0 }
     end
   end)
+  local added = list_added(counts)
   if not next(lost) then
-    return false
+    return { has_lost = false, added = added }
   end
 
   local function add_saved(sign)
@@ -93,7 +121,7 @@ function losses.find(log, state, goes_on)
       end
     end
   end
-  return has_lost, first
+  return { has_lost = has_lost, field = first, added = added }
 end
 
 return losses

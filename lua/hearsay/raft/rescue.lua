@@ -1,4 +1,4 @@
--- Protects the data from a changed script whose `load` drops or alters part of a snapshot. (For the
+-- Protects the data from a script whose `load` drops or alters part of a snapshot. (For the
 -- recovery of a lost disk, see hearsay.raft.rejoin.)
 --
 -- When a script loads a snapshot that another script wrote, the server calls `save` and compares
@@ -10,6 +10,13 @@
 -- name its script, or if a default, a clock or the order of `pairs` could explain the difference.
 -- The next snapshot would then make any loss permanent. So the server backs the snapshot up
 -- (hearsay.raft.copies), and warns the operator.
+--
+-- A rollback may drop the defaults that the newer script added when this server deployed it, as
+-- long as they have kept their values. The server records them for that purpose.
+--
+-- After a restart, a script is also checked against its own snapshot. The server then goes on even
+-- if data is lost: that may be a cache, and no other script is known to do better. But it backs the
+-- snapshot up, and is not healthy.
 --
 -- The warning is cleared when a script loads that same snapshot without altering it, or when the
 -- server restarts and finds no backup: the operator has removed it, or it could not be written. The
@@ -34,9 +41,13 @@ local MAX_DECODED = 1 << 20
 ---@field index integer The log index of the snapshot whose data a script has altered.
 ---@field is_problem boolean Whether the altered data makes the node unhealthy. That is the case if
 ---  the script declares a `version`, because such a script should alter data only in `upgrade`.
----  A default or a clock is no problem.
+---  A default or a clock is no problem. Data that a script has lost of its own snapshot always is.
 ---@field field? string The first field of the state that differs, quoted.
 ---@field failure? string The error that prevented the backup, if there was one.
+
+---@class raft.Defaults
+---@field script string The hash of the script whose snapshot lacked them.
+---@field values integer[] Their hashes, from hearsay.raft.losses.
 
 ---@class raft.Checked
 ---@field index? integer The log index of the snapshot that was checked last.
@@ -45,11 +56,13 @@ local MAX_DECODED = 1 << 20
 ---@field is_inexact? true That script has lost nothing of a snapshot, but saved other data than it
 ---  had loaded.
 ---@field change? raft.Change The change that the node's status warns about.
+---@field defaults? raft.Defaults The values that a deployment has last added to a snapshot.
 
 ---@class raft.Rescue
 ---@field log raft.Log
 ---@field checked raft.Checked
----@field stored string `checked` as it was last written to the journal, in JSON.
+---@field stored string `checked` in JSON, as it was read from the journal or last written to it.
+---@field first_index integer The index of the snapshot that was on the disk at the start.
 ---@field found? raft.Change A detected change whose snapshot has not been backed up yet.
 ---@field report? fun() Updates the node's status. Nothing is written until `start` sets it.
 local Rescue = {}
@@ -64,11 +77,13 @@ function rescue.read(log)
   local journal = assert(log.journal)
   local last = journal:last(KEY)
   local checked = last and journal:entries(KEY, last, 1)[1][2] or {}
-  local stored = json.encode(checked, true)
   if checked.script ~= assert(log.history).script then
     checked.altered, checked.is_inexact = nil, nil
   end
-  return setmetatable({ log = log, checked = checked, stored = stored }, Rescue)
+  -- The journal keeps those two fields until this script has passed a check. If it is refused, the
+  -- previous script needs them again.
+  return setmetatable({ log = log, checked = checked, stored = json.encode(checked, true),
+    first_index = log.snapshot.index }, Rescue)
 end
 
 ---@param change raft.Change
@@ -216,7 +231,8 @@ end
 local function refuse(machine, field)
   local log = machine.server.log
   local why = ("does not serve, since a script changed the data of snapshot %d when it loaded "
-    .. "it%s. Run the earlier script, or raise `version` above %d"):format(log.snapshot.index,
+    .. "it%s. Run the script that wrote the snapshot (after a rollback, the newer one), or raise "
+    .. "`version` above %d"):format(log.snapshot.index,
     field and ", in the field " .. brief(field) or "", machine.versions.group)
   node.log("hearsay: warning raft: this node %s", why)
   machine:halt(why)
@@ -234,17 +250,23 @@ function Rescue:check(machine, writer, goes_on)
   if checked.index == index and checked.script == script then
     return
   end
+  -- A leader that runs this script still has the data of its snapshot, and the comparison of the
+  -- states shows a loss. So such a snapshot is not checked, which would delay catching up.
+  local is_own = writer == script
+  local may_alter = not state.is_map and (not is_own or index == self.first_index)
   ---@type boolean, any
   local ok, has_changed = true, false
-  if writer ~= script and not state.is_map then -- a raft.map never alters what it loads
+  if may_alter then -- a raft.map never alters what it loads
     ok, has_changed = pcall(differs, log, state, goes_on)
   end
   local must_keep = ok and has_changed == "surely" and writer ~= nil
-    and machine.versions.own <= machine.versions.group
-  local has_lost, field = false, nil
+    and (is_own or machine.versions.own <= machine.versions.group)
+  local defaults = checked.defaults
+  local droppable = defaults and defaults.script == script and not is_own and defaults.values or nil
+  local outcome = { has_lost = false } ---@type raft.Losses
   if must_keep then
-    local has_looked, answer, name = pcall(losses.find, log, state, goes_on)
-    has_lost, field = not has_looked or answer, name
+    local has_looked, found = pcall(losses.find, log, state, droppable, goes_on)
+    outcome = has_looked and found or { has_lost = true }
   end
   if goes_on and not goes_on() then
     return
@@ -252,19 +274,27 @@ function Rescue:check(machine, writer, goes_on)
     node.log("hearsay: warning raft: cannot check whether the script keeps the data of snapshot "
       .. "%d: %s", index, tostring(has_changed))
     return
-  elseif has_lost then
-    refuse(machine, field)
+  elseif outcome.has_lost and not is_own then
+    refuse(machine, outcome.field)
     return
   elseif checked.change and checked.change.index == index then
     checked.change = nil
   end
   checked.index, checked.script = index, script
-  if must_keep then
-    checked.is_inexact = true
-  elseif has_changed == "surely" then
+  if outcome.has_lost then
     checked.altered = index
-  end
-  if has_changed then
+    self.found = { index = index, field = outcome.field and brief(outcome.field),
+      is_problem = true }
+  elseif has_changed and not is_own then
+    if must_keep then
+      checked.is_inexact = true
+    elseif has_changed == "surely" then
+      checked.altered = index
+    end
+    local added = outcome.added
+    if writer and added and not droppable then
+      checked.defaults = { script = writer, values = added }
+    end
     self.found = { index = index, field = find_field(log, state),
       is_problem = machine.server.options.version ~= nil and not must_keep }
   end

@@ -73,8 +73,8 @@ end
 ---@return string?
 function Verdict:why_unavailable()
   if self.blames_script then
-    return "was outvoted again, since its script computes another state than the majority's. Roll "
-      .. "it back, and raise `version` for a change of `apply`"
+    return "was outvoted again, since its script computes another state than the others'. Give "
+      .. "it their script, and raise `version` for a change of `apply`"
   elseif self.is_outvoted then
     return "has another state than the majority, and waits for the majority's"
   end

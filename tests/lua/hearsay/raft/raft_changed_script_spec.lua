@@ -65,6 +65,23 @@ describe("a harmless edit of a Raft script stops no node", function()
     end)
   end
 
+  for _, ids in ipairs({ { "n0" }, { "n0", "n1", "n2" } }) do
+    it(("if it adds a default, and %d nodes go back and forth"):format(#ids), function()
+      local bank, balance = quiet(), 300
+      for _, edit in ipairs({ 'loads = "limit"', "", 'loads = "limit"', "" }) do
+        for _, id in ipairs(ids) do
+          bank:roll(edit, { id })
+          balance = balance + 1
+          assert.equal(balance, bank:deposit(1, id))
+          bank.nodes:run(5)
+          -- The last node with the other script may stop serving until its turn.
+          assert.matches(("^%d %d "):format(balance, balance), bank:balances())
+        end
+        assert.equal((RIGHT:gsub("300", balance)), bank:balances())
+      end
+    end)
+  end
+
   it("if it runs alone with a cache", function()
     local bank = quiet({ nodes = 1, edit = 'saves = "cache"' })
     bank.nodes:kill("n0")
@@ -188,7 +205,7 @@ describe("a canary whose `apply` differs for later entries", function()
 
   it("says so, and is repaired after a rollback", function()
     local bank = benched()
-    assert.matches("its script computes another state",
+    assert.matches("its script computes another state.*Give it their script",
       select(2, bank.nodes:ask("n0", { type = "read" })).text)
     assert.equal("2300 2300 2300", bank:roll("", { "n0" }))
   end)
@@ -219,6 +236,18 @@ describe("invariant 14: a script whose `load` changes the data", function()
       assert.matches(('in the field "%s".*raise `version`'):format(field),
         select(2, bank.nodes:ask("n0", { type = "read" })).text)
       assert.equal(RIGHT, bank:roll("", { "n0" }))
+    end)
+
+    it("keeps its own snapshot for a corrected script: " .. loads, function()
+      local bank = quiet({ rows = 2, edit = edit })
+      bank:stop(bank.ids)
+      bank:start(bank.ids)
+      assert.equal(3, bank:count(('in the field "%s". raft.rescue has a copy'):format(field)))
+      bank:deposit(100)
+      bank.nodes:run(5)
+      bank:stop(bank.ids)
+      bank:start(bank.ids, "loads = false")
+      assert.equal("400 400 400", bank:balances())
     end)
 
     it("leaves the data intact if all nodes run it: " .. loads, function()

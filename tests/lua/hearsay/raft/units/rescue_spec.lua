@@ -99,6 +99,77 @@ describe("A changed script that does not raise its version", function()
   end)
 end)
 
+describe("A rollback of a script that has added a default", function()
+  local WITH_LIMIT = { sum = 1, limit = 100 }
+
+  -- Runs the newer script until it has written a snapshot with this limit.
+  local function with_limit(limit)
+    local state = { sum = 1, limit = 100 }
+    local host = deployed(state, OLD)
+    state.limit = limit
+    return commit(host, 2)
+  end
+
+  local function restarted(state, earlier)
+    local host = saving(state, earlier, { version = false })
+    host:run(1.2)
+    return host
+  end
+
+  it("serves if the default has kept its value", function()
+    local host = restarted(OLD, with_limit(100))
+    assert.same({ WITH_LIMIT, {} }, { host:copy("snapshot 2"), host.health, host.not_serving })
+  end)
+
+  it("is refused if the value has changed, or if it is no rollback", function()
+    assert.matches('"limit".*the newer one', restarted(OLD, with_limit(5)).not_serving)
+    assert.matches('"limit"', restarted({ sum = 1, fee = 0 }, with_limit(100)).not_serving)
+  end)
+
+  it("lets the newer script return after a refusal, and differ from the others again", function()
+    local host = restarted(WITH_LIMIT, restarted({ sum = 1, fee = 0 }, with_limit(100)))
+    assert.same({ true }, { host.server.log.rescue:is_inexact(), host.not_serving })
+  end)
+end)
+
+describe("A script that loads its own snapshot after a restart", function()
+  local function restarted(state, earlier, script, save)
+    local host = saving(state, earlier, { version = false, snapshot = 1000, save = save },
+      { script = script or json.encode(NEW, true) })
+    host:run(1.2)
+    return host
+  end
+
+  it("gets a copy and is not healthy if it loses data", function()
+    for _, after in ipairs(LOSING) do
+      local host = restarted(after, commit(saving(NEW), 1))
+      assert.same({ 1, NEW }, { reported(host), host:copy("snapshot 1"), host.not_serving })
+      assert.equal(1, reported(restarted(after, host)))
+    end
+  end)
+
+  it("leaves the snapshot for a corrected script", function()
+    local host = commit(restarted(OLD, commit(saving(NEW), 1)), 2)
+    host:run(3)
+    assert.same({ 2, 1 }, { host.server.machine.applied, host.server.log.snapshot.index })
+    assert.same({}, restarted(NEW, host, "corrected").health)
+  end)
+
+  it("is left alone if it adds a default, moves values between rows, or saves the time", function()
+    local script, calls = { script = "same" }, 0
+    local function save()
+      calls = calls + 1
+      return { at = calls }
+    end
+    local moved = { { { 1, "a" }, { 2, "b" } }, { { 1, "b" }, { 2, "a" } } }
+    for _, case in ipairs({ { OLD, NEW }, moved, { { at = 0 }, {}, save } }) do
+      local first = commit(saving(case[1], nil, nil, script), 1)
+      local host = restarted(case[2], first, "same", case[3])
+      assert.same({ 0, 0, {} }, { #host.copies, host:count("warning"), host.health })
+    end
+  end)
+end)
+
 describe("A script of a higher version that changes the data of its Raft snapshot", function()
   it("serves, and gets a copy and a warning", function()
     for _, after in ipairs(CHANGED) do
@@ -152,7 +223,7 @@ describe("A script of a higher version that changes the data of its Raft snapsho
     assert.not_matches("in the field", in_parts({ { a = 3 } }, first).parts["raft health"])
   end)
 
-  it("is checked once, and an unchanged script never", function()
+  it("is checked once for each script", function()
     local host, saves = commit(saving(NEW), 1), 0
     local function save()
       saves = saves + 1
@@ -160,7 +231,7 @@ describe("A script of a higher version that changes the data of its Raft snapsho
     end
     for i, script in ipairs({ NEW, OLD, OLD }) do
       host = saving(script, host, { save = save })
-      assert.equal(math.min(i - 1, 1), saves)
+      assert.equal(math.min(i, 2), saves)
     end
   end)
 
