@@ -2,6 +2,7 @@
 --- not load this file.
 
 local cluster = require "hearsay.internal.cluster"
+local copies = require "hearsay.internal.copies"
 local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
 
@@ -61,7 +62,7 @@ local function of_name(name, needs_hops)
     require("hearsay.gossip.live_graph").report(name)
   end
   if dispatch.graphs and dispatch.graphs[name] then
-    return dispatch.graphs[name]
+    return copies.of(dispatch.graphs[name])
   elseif name == "total" and #cluster.ids > 2 then -- the whole graph would have n^2 links
     return { neighbours = dispatch.copy_peers(), hops = 1 }
   end
@@ -84,14 +85,14 @@ local function build(wanted, needs_hops)
   elseif is_file(wanted) then
     -- io.output raises an error in the sandbox, where a script cannot read files.
     if not pcall(io.output) then
-      return require("hearsay.internal.failure").need((dispatch.graphs or {})[wanted],
-        "a sandboxed script has no files, and init did not bring this graph")
+      return copies.of(require("hearsay.internal.failure").need((dispatch.graphs or {})[wanted],
+        "a sandboxed script has no files, and init did not bring this graph"))
     end
     wanted = files.find(wanted --[[@as string]], arg[0], files.read)
   end
   local live_graph = dispatch.is_live and require "hearsay.gossip.live_graph"
   local built, warning = graphs.for_script(wanted, cluster.ids, { read = files.read, run = dofile,
-    regions = require("hearsay.internal.copies").of(dispatch.regions)
+    regions = copies.of(dispatch.regions)
       or live_graph and live_graph.missing_regions() or nil })
   if live_graph then
     live_graph.report(built.neighbours)

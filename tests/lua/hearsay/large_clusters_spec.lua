@@ -74,6 +74,20 @@ describe("the work of a node is about the same in a cluster of four times the si
   end
 end)
 
+it("a node of a large cluster gets its own list for each use of a graph", function()
+  local cluster = start([[
+    local gossip, node = require "hearsay.gossip", require "hearsay"
+    local first, second = gossip.graph("ring"), gossip.graph("ring")
+    node.on("topology", function() return { type = "topology_ok" } end)
+    node.on("count", function()
+      table.remove(first.neighbours)
+      return { type = "count_ok", count = #second.neighbours }
+    end)]], 10, true)
+  local _ <close> = cluster.world
+  assert(cluster:ask_all(function() return { type = "count" } end, 1,
+    { count = function(reply) return reply.count ~= 2 and "it has lost a neighbour" end }))
+end)
+
 describe("a counter's add", function()
   for _, name in ipairs({ "g_counter", "pn_counter" }) do
     it("costs the same however many replicas have changed a " .. name, function()
