@@ -1,6 +1,7 @@
 --- Estimates the memory that a cluster needs, so that a run or a spec that cannot fit is refused
 --- before it starts. Every estimate is a lower bound, so that no cluster is refused that can run.
 
+local declared = require "sim.graph.declared"
 local format = require "sim.base.format"
 local graph = require "sim.graph"
 local json = require "hearsay.json"
@@ -21,6 +22,7 @@ local NODE_BYTES = 80000 -- the smallest script
 local TOTAL_LINK_BYTES = 130 -- a link of the graph `total`, while we build that graph
 local LINK_BYTES = 250 -- a link of another graph, whose generator has a table for each link
 local LINK_TEXT_BYTES = 10 -- both ends of a link in a topology message
+local FIRST_ROUNDS = 2 -- seconds
 local MEASURED_FROM = 1000 -- a smaller cluster starts so soon that measuring it first gains nothing
 
 ---@param what string
@@ -58,39 +60,66 @@ local function has_view(cluster)
   return cluster.topology == "total" and cluster.script ~= nil and cluster.is_shared
 end
 
+-- Returns a world with one node of the cluster, and whether its script has loaded.
+---@param cluster sim.footprint.Cluster
+---@param id string
+---@return table world
+---@return boolean? has_loaded
+local function load_node(cluster, id)
+  local world = worlds.new({ seed = 1, limits = cluster.limits, lenient = true,
+    large = cluster.is_shared })
+  return world, (world:add_node(id, cluster.script))
+end
+
+-- Returns the name of the script's built-in graph, if the simulator builds that for all nodes.
+---@param cluster sim.footprint.Cluster
+---@return string?
+local function built_graph(cluster)
+  local world <close>, has_loaded = load_node(cluster, cluster.nodes[1])
+  local name = has_loaded and cluster.is_shared and declared.of(world).name
+  return name and name ~= "total" and name or nil
+end
+
 -- Starts one node of the cluster on its own, and returns the most bytes that it keeps after one of
--- its first messages. All nodes answer such a message before any gets the next, so they hold that
--- memory at the same time. Returns 0 if the node does not answer, as when it waits for a service.
+-- its first messages, or after the first rounds of its gossip policy. All nodes get that far at the
+-- same time. Returns 0 if the node does not answer, as when it waits for a service.
 ---@param cluster sim.footprint.Cluster
 ---@param id string
 ---@return integer
 local function measure_node(cluster, id)
-  local world <close> = worlds.new({ seed = 1, limits = cluster.limits, lenient = true,
-    large = cluster.is_shared })
+  local world <close>, has_loaded = load_node(cluster, id)
+  if not has_loaded then
+    return 0
+  end
   local ids_text = json.encode(cluster.nodes)
   local ids = json.raw(world:share("node_ids", ids_text) or ids_text)
-  local requests = { { type = "init", msg_id = 1, node_id = id, node_ids = ids } }
+  local built = declared.built_in({ world = world, nodes = cluster.nodes,
+    is_large = cluster.is_shared })
+  local requests = { { type = "init", msg_id = 1, node_id = id, node_ids = ids, all_started_in = 0,
+    graphs = built and declared.parts({ built }, id) } }
   local total = has_view(cluster) and world:share("topology")
   if total then
-    table.insert(requests, { type = "topology", msg_id = 2, topology = json.raw(total) })
+    table.insert(requests,
+      { type = "topology", msg_id = 2, topology = json.raw(total), shape = { hops = 1 } })
   end
   local bytes, reply = 0, {}
   world:add("c0", "client", function(body)
     reply = body
     world:stop()
   end)
-  if not world:add_node(id, cluster.script) then
-    return 0
-  end
   for _, request in ipairs(requests) do
     world:send("c0", id, request)
     world:run(1)
     if reply.type ~= request.type .. "_ok" then
-      break
+      return bytes
     end
     bytes = math.max(bytes, world:memory(id) or 0)
   end
-  return bytes
+  local found = declared.of(world)
+  if found.policy and (found.is_own or total) then -- a policy makes its links in its first round
+    world:run(FIRST_ROUNDS)
+  end
+  return math.max(bytes, world:memory(id) or 0)
 end
 
 -- Returns the bytes of the smallest of three nodes, since a hub or a leader may need far more than
@@ -124,6 +153,11 @@ function footprint.why_too_large(cluster, available)
       cluster.is_shared and 0 or count)
   end
   if why or not cluster.script or cluster.is_mixed or count < MEASURED_FROM then
+    return why
+  end
+  local has_run, name = pcall(built_graph, cluster) -- the run reports any error
+  why = has_run and name and footprint.why_graph_too_large(name, count, available, option)
+  if why then
     return why
   end
   local bytes = measure_nodes(cluster, available / count)

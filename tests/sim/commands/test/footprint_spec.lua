@@ -75,6 +75,16 @@ describe("with 2 GB of memory", function()
     end
   end)
 
+  it("a script's own graph counts by its links, and not by the size of the cluster", function()
+    local function answer_3e(words)
+      return answer("test", "challenges/broadcast_3e.lua --node-count 3000 " .. words)
+    end
+    assert.equal("runs", answer_3e("topology=random:4"))
+    assert.matches("Each node keeps", answer_3e("topology=total"))
+    assert.matches("Each node keeps", answer_3e("topology=given --topology total"))
+    assert.matches("links of random:2000", answer_3e("topology=random:2000 --node-count 10000"))
+  end)
+
   it("a mixed run is not judged by its main script alone", function()
     local light = sh:write("light.lua", script_with(""))
     assert.equal("runs", answer("test", flood .. " --node-count 10000 --topology total --mix 90%:"
