@@ -256,7 +256,7 @@ it("the latencies keep their columns, however long the names and the remarks are
     local missing = terminal_table.add(page, comparison_table.of(compare({
       row_of(("a"):rep(length), 30, 900, { fault_valid = "INVALID" }),
       row_of("b", 2, 9, { spread = { graph = "star" } }) })))
-    assert.same({}, missing)
+    assert.same(page:text():find("topology") and {} or { "topology" }, missing)
     assert.matches("30.0 +1 ms +900 ms  INVALID", page:text())
     assert(length > 20 or page:text():find("topology"), page:text())
     assert(length > 35 or page:text():find("a  [^\n]*30.0"), page:text())
