@@ -154,7 +154,8 @@ local function need_for_graph(line)
     or table.concat(line.run.nodes, ",") == DEFAULT_NODES then
     return nil
   end
-  return ("--%s %s for the nodes of the script's graph"):format(name, escape.shell(given[name]))
+  local value = escape.shell(tostring(given[name]))
+  return ("--%s %s for the nodes of the script's graph"):format(name, value)
 end
 
 --- Returns advice on running this test under Maelstrom, or nil if none is needed. A test with an

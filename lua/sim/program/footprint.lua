@@ -156,7 +156,7 @@ function footprint.why_too_large(cluster, available)
     return why
   end
   local has_run, name = pcall(built_graph, cluster) -- the run reports any error
-  why = has_run and name and footprint.why_graph_too_large(name, count, available, option)
+  why = has_run and name and footprint.why_graph_too_large(name, count, available, option) or nil
   if why then
     return why
   end
