@@ -59,10 +59,10 @@ end
 function edge_list.read(rows, header, graph)
   local from, to, width = 1, 2, 3
   local column, field = 3, THIRD ---@type integer?, hearsay.graph_file.Field?
-  if header and header.rival then
+  if header and header.other_from then
     refuse(header.row.line, 'does a link begin at "%s" or at "%s"? Name the columns with its ends '
       .. '"source" and "target", and delete the other pair', header.row[header.from],
-      header.row[header.rival])
+      header.row[header.other_from])
   elseif header then
     from, to = header.from, assert(header.to)
   end

@@ -8,7 +8,7 @@ local add_to = require("hearsay.internal.lists").add
 ---@field from integer the column with the first end of each link, or with the node
 ---@field to? integer the column with the second end
 ---@field lists? table<integer, true> the columns with neighbours
----@field rival? integer a later column that could be the first end, in another pair of columns
+---@field other_from? integer a later column that could be the first end, in another pair
 
 local ROLES = {}
 for role, words in pairs({
@@ -51,7 +51,8 @@ function headers.find(row)
   if from and to then
     local pair = (row[from[1]] .. " " .. row[to[1]]):lower()
     local is_clear = pair == "source target" or pair == "from to" or not to[2]
-    return { row = row, from = from[1], to = to[1], rival = not is_clear and from[2] or nil }
+    return { row = row, from = from[1], to = to[1],
+      other_from = not is_clear and from[2] or nil }
   end
   from = from or exact.name
   return list and from and { row = row, from = from[1], lists = lists }
