@@ -30,7 +30,8 @@
 -- *probe*: a message with a stamp but no items. If an ack echoes a stamp but does not cover items
 -- that were sent well before that stamp, those items count as lost. `sent` then moves back, so that
 -- the caller sends them again.
---
+-- @module hearsay.flow
+
 -- The *window* limits the bytes in flight. The flow sizes it to keep the *queueing delay*, which is
 -- the RTT minus the minimum RTT, at about half a second. Because it measures delay, it also adapts
 -- to message sizes that a script cannot see, such as the padding of `--payload`. A loss halves the
@@ -57,7 +58,6 @@
 -- Sources: RFC 6298 for the timeout, RFC 8985 for detecting loss by time, FAST TCP for a window
 -- that follows the queueing delay, and BBR for draining the queue. Unlike in RFC 6298, a timeout
 -- leads only to a probe and not to a retransmission, so the timeout can be short: 4 s at most.
--- @module hearsay.flow
 
 -- This file counts the bytes in flight. flow/rtt.lua estimates the RTT, and flow/window.lua
 -- controls the window.

@@ -8,6 +8,14 @@
 -- *active view* holds its neighbours, and these links together form a random graph. The *passive
 -- view* holds other nodes that can replace a failed neighbour.
 --
+-- Cost: each node sends `active` heartbeats per `period`, and a shuffle takes about eight messages.
+-- A node's views hold `active + passive` ids, however large the cluster is. Joining takes log2(n)
+-- times `stagger` and a few round trips, so give a run that much `--warm-up`.
+--
+-- The protocol tolerates message loss, partitions, restarts, and the crash of most nodes. A node
+-- detects a neighbour's failure after `timeout`.
+-- @module hearsay.membership
+
 -- A node joins through a contact, which sends the new node's id on random walks. The node at the
 -- end of each walk becomes a neighbour. Each node also *shuffles* periodically: it exchanges a
 -- sample of its views with the node at the end of a random walk, which keeps the passive views
@@ -27,13 +35,6 @@
 -- Links are meant to be symmetric. If a lost message or a restart leaves a link one-sided, the next
 -- heartbeat over it is answered with `view_drop`.
 --
--- Cost: each node sends `active` heartbeats per `period`, and a shuffle takes about eight messages.
--- A node's views hold `active + passive` ids, however large the cluster is. Joining takes log2(n)
--- times `stagger` and a few round trips, so give a run that much `--warm-up`.
---
--- The protocol tolerates message loss, partitions, restarts, and the crash of most nodes. A node
--- detects a neighbour's failure after `timeout`.
---
 -- Source: Leitao, Pereira, Rodrigues, HyParView, 2007, whose view sizes are the defaults. We depart
 -- from the paper in three ways:
 --
@@ -41,7 +42,6 @@
 -- - A request for a link is urgent (cannot be refused) when the active view is less than half full,
 --   not only when it is empty, so that a few nodes that know only each other can rejoin.
 -- - Nodes keep contacting the neighbours that they lost, so the graph reconnects after a partition.
--- @module hearsay.membership
 
 local cluster = require "hearsay.internal.cluster"
 local dispatch = require "hearsay.dispatch"

@@ -10,14 +10,6 @@
 -- declared *dead*. These state changes, called *news* here, are piggybacked on pings and acks. A
 -- node that hears that it is suspected refutes this by raising its *incarnation* number.
 --
---     swim_ping      asks the receiver for an ack. With `all`, both sides send all that they know
---     swim_ping_for  asks the receiver to ping `target`, and to ack only if the target does
---     swim_ack       the reply to either request
---
--- Invariants: only a node itself raises its incarnation. News with a higher incarnation replaces
--- news with a lower one. Within an incarnation, a state only moves forward in the order alive,
--- suspect, dead, left. So late or duplicate news never undoes a refutation.
---
 -- A node that calls `detector:leave()` notifies all other nodes, which mark it as *left*. A node
 -- that misses this message may mark it suspect or dead until the news arrives from another node.
 -- That can happen if a node leaves just after a partition.
@@ -40,6 +32,15 @@
 -- and the news reaches all nodes in O(log n) periods.
 --
 -- The protocol tolerates message loss, crashes, restarts and partitions.
+-- @module hearsay.swim
+
+--     swim_ping      asks the receiver for an ack. With `all`, both sides send all that they know
+--     swim_ping_for  asks the receiver to ping `target`, and to ack only if the target does
+--     swim_ack       the reply to either request
+--
+-- Invariants: only a node itself raises its incarnation. News with a higher incarnation replaces
+-- news with a lower one. Within an incarnation, a state only moves forward in the order alive,
+-- suspect, dead, left. So late or duplicate news never undoes a refutation.
 --
 -- Source: Das, Gupta, Motivala, SWIM, 2002, including its suspicion, piggybacking and round-robin
 -- probing. The members are the nodes listed in `init`, and a node that has left rejoins when it
@@ -53,7 +54,6 @@
 --   that was cut off considers all others dead, and they must not believe it when it returns.
 -- - A node pings a suspect itself before it declares it dead. As in Lifeguard (Dadgar, Phillips,
 --   Currey, 2018), the ping tells the suspect about the suspicion, so the ack can refute it.
--- @module hearsay.swim
 
 local cluster = require "hearsay.internal.cluster"
 local dispatch = require "hearsay.dispatch"

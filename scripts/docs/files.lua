@@ -5,6 +5,7 @@
 
 local comments = require "docs.comments"
 local definitions = require "docs.definitions"
+local lists = require "sim.base.lists"
 local page = require "docs.page"
 local types = require "docs.types"
 
@@ -21,9 +22,7 @@ local GROUPS = {
     "crdt.lww_register", "crdt.or_set", "crdt.map", "crdt.gossip", "registers", "clock.lamport",
     "clock.hybrid", "clock.version_vector", "durable", "synced_log" },
   { title = "Services and requests", "quorum", "kv", "tso", "kafka", "txn", "raft", "raft.map" },
-  { title = "Trying again", "retry" },
-  { title = "Locks, batches and tasks", "tasks", "scope" },
-  { title = "Order", "sorted" },
+  { title = "Retries, locks and order", "retry", "tasks", "scope", "sorted" },
   { title = "For the simulator", "sim.workloads", "sim.base.schema", "random" },
   { title = "Rarely needed", "flow", "nesting", "kafka.recovery", "world" },
 }
@@ -34,6 +33,17 @@ files.public = {
   ["sim.base.schema"] = { any = true, boolean = true, integer = true, number = true, text = true,
     exactly = true, list = true, tuple = true, object = true, map = true, either = true },
 }
+
+-- The simulator itself uses all of hearsay.world, so the editor's types have every method. The
+-- reference has those for a fault or a spec of one's own.
+local WORLD_METHODS = {}
+for name in ([[after cancel now_us cut mend heal kill power_off is_running pause resume skew drift
+  hold release sync_time file files log]]):gmatch("%S+") do
+  WORLD_METHODS[name] = true
+end
+
+-- This module serves only the durable variant of 5c. It has types, but no page.
+local WITHOUT_PAGE = "hearsay.kafka.recovery"
 
 -- These folders of lua/hearsay have only internal modules.
 local PRIVATE_FOLDERS = {
@@ -142,6 +152,19 @@ function files.modules()
   return groups, all
 end
 
+-- Returns the groups with only the modules and the items that the reference shows.
+local function for_reference(groups)
+  return lists.map(groups, function(group)
+    local shown = lists.filter(group.modules, function(one) return one.name ~= WITHOUT_PAGE end)
+    return { title = group.title, modules = lists.map(shown, function(module)
+      return { name = module.name, text = module.text,
+        items = lists.filter(module.items, function(item)
+          return module.name ~= "hearsay.world" or WORLD_METHODS[item.name]
+        end) }
+    end) }
+  end)
+end
+
 -- Help texts and doc comments show the commands of a clone. The manual is for the one executable.
 local function as_installed(text)
   local words = { sim = "hearsay", node = "hearsay node", live = "hearsay live" }
@@ -153,7 +176,7 @@ end
 function files.texts()
   local groups, all = files.modules()
   local index = types.index(all)
-  local texts = page.texts(groups)
+  local texts = page.texts(for_reference(groups))
   for _, module in ipairs(all) do
     texts[#texts + 1] = {
       path = "lua/types/" .. module.name:gsub("%.", "/") .. ".lua",

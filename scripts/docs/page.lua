@@ -116,36 +116,16 @@ local BACK = "[All modules](../README.md)\n"
 local INTRODUCTION = "# API reference\n\n" .. GENERATED .. "\n\n" .. [[
 Four modules are enough for the challenges: [hearsay](api/hearsay.md) for messages and timers,
 [seen](api/hearsay.seen.md) for a set of values, [log](api/hearsay.log.md) for logs, and
-[kv](api/hearsay.kv.md) for Maelstrom's key-value services. The others save you work:
+[kv](api/hearsay.kv.md) for Maelstrom's key-value services. The others save you work.
+`hearsay help MODULE` prints a module's page. Its source file has the design, and the paper that it
+follows.
 
-| to | use | as in |
-| --- | --- | --- |
-| make unique ids | `hearsay.ids` | [2](../challenges/unique_ids_2.lua) |
-| spread values with a ready policy | `hearsay.gossip` | [3e](../challenges/broadcast_3e.lua) |
-| resend values until confirmed | `hearsay.gossip.link` | [3c](../challenges/broadcast_3c.lua) |
-| replicate a counter or a set | `hearsay.crdt.gossip` | [4](../challenges/g_counter_4.lua) |
-| keep that on disk | `hearsay.durable` | [4](../challenges/g_counter_4.lua) |
-| show readers only what is on disk | `hearsay.synced_log` | [5a](../challenges/kafka_5a.lua) |
-| take a lock, or write in batches | `hearsay.tasks` | [5b](../challenges/kafka_5b.lua) |
-| send entries to all nodes once, in order | `hearsay.outbox` | [5c](../challenges/kafka_5c.lua) |
-| let the last write to a key win | `hearsay.registers` | [6c](../challenges/txn_6c.lua) |
-| replicate a map with removals | `hearsay.crdt.map` | [the cart](../challenges/examples/cart.lua) |
-| agree on one order of changes | `hearsay.raft` | [lin-kv](../challenges/lin_kv.lua) |
-| learn which nodes have failed | `hearsay.swim` | [SWIM](../challenges/membership/swim.lua) |
+The examples assume `local node = require "hearsay"`, and each other module under the last part of
+its name. Times are in seconds, and arguments in brackets are optional. A wrong argument raises an
+error. A failure of the network or the disk returns `nil` and an error.
 
-A file from `hearsay new` may also require [the helpers of policies](docs/policy-helpers.md), or
-[sim.server](docs/server-files.md).
-
-The examples assume `local node = require "hearsay"`, and
-each other module under the last part of its name. Times are in seconds unless stated otherwise. A
-wrong argument raises an error at the line of the call. A failure of the network or the disk returns
-`nil` and an error. Arguments in brackets are optional.
-`hearsay help MODULE` prints the page of a module.
-
-Your editor can show this reference while you type. The
-[Lua language server](https://luals.github.io) reads it from [types](types), and `.luarc.json` at
-the top of a clone points there. In any other folder, `hearsay new` writes a `.luarc.json` and
-the types beside the script.
+An editor with the [Lua language server](https://luals.github.io) shows this reference while you
+type, in a clone and in any folder where `hearsay new` has run.
 ]]
 
 -- Turns module names into links, except in code.

@@ -68,7 +68,8 @@
 -- node logs a warning if it detects the case. But if an entry was removed after the copy was made,
 -- and its writer has since been forgotten, the copy brings that entry back on all nodes. An empty
 -- disk never brings an entry back.
---
+-- @module hearsay.crdt.map
+
 -- **Invariants:**
 --
 -- 1. A node shows a change only together with all changes that its writer had seen, and never shows
@@ -88,7 +89,6 @@
 -- for dot stores, causal contexts and delta intervals. V. Enes, C. Baquero, P. S. Almeida,
 -- A. Shoker, Join Decompositions for Efficient Synchronization of CRDTs after a Network Partition,
 -- 2016, for digest-driven repair. `lua/hearsay/crdt/map/sync.lua` explains the protocol.
--- @module hearsay.crdt.map
 
 local brief = require "hearsay.brief"
 local changes = require "hearsay.crdt.changes"

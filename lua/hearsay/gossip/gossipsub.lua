@@ -6,6 +6,15 @@
 -- with fewer than `low` or more than `high` members is resized to `degree`. The node also announces
 -- the ids of its recent values to `lazy` neighbours outside the mesh, in case they have missed any.
 --
+-- Cost: a node gets about `degree` copies of each value, one from each member of its mesh. It sends
+-- `lazy` announcements per heartbeat while there are recent values. The first heartbeat builds the
+-- mesh, so give a run two heartbeats of `--warm-up`.
+--
+-- The policy tolerates message loss, free riders and short partitions. A value is announced for
+-- only `windows` heartbeats, so a node that is unreachable for longer never gets it. If the mesh
+-- uses all links of the graph, heartbeats announce nothing, and lost values are not repaired.
+-- @module hearsay.gossip.gossipsub
+
 --     mesh_value   a value with its id
 --     mesh_graft   the sender has added the receiver to its mesh; the receiver does the same
 --     mesh_prune   the sender has dropped the receiver from its mesh; the receiver does the same
@@ -18,18 +27,9 @@
 -- for a leaf of a star, it *pins* links to the others. Neither end prunes a pinned link, even if
 -- its mesh then exceeds `high`. So the meshes settle on any graph.
 --
--- Cost: a node gets about `degree` copies of each value, one from each member of its mesh. It sends
--- `lazy` announcements per heartbeat while there are recent values. The first heartbeat builds the
--- mesh, so give a run two heartbeats of `--warm-up`.
---
--- The policy tolerates message loss, free riders and short partitions. A value is announced for
--- only `windows` heartbeats, so a node that is unreachable for longer never gets it. If the mesh
--- uses all links of the graph, heartbeats announce nothing, and lost values are not repaired.
---
 -- Source: the specification of libp2p's GossipSub v1.0, whose sizes are the defaults. To keep it
 -- simple, there is one topic, to which all nodes subscribe, and ids are never forgotten. Peers have
 -- no scores. Pinned links are our addition.
--- @module hearsay.gossip.gossipsub
 
 local cluster = require "hearsay.internal.cluster"
 local copies = require "hearsay.internal.copies"

@@ -17,24 +17,9 @@
 ---An entry may have any size. If it exceeds `flow.limit()`, it travels in parts, and `receive` gets
 ---it once it is whole. So put into one entry what a peer must apply in one step.
 ---
----    {type, session, of, from, entries, part, got, more, again, stamp, urgent, echo}
----
----    session  the time at which the sender started: a restarted node has a later one
----    of       the receiver's session, as the sender knows it; 0 if it has not heard of one
----    from     how many entries and parts the sender has sent the receiver before these
----    part     in place of entries: {offset, total, text}, a part of the JSON of a long one
----    got      how many entries and parts of the receiver the sender has
----    more     true if further entries did not fit into this message
----    again    true if the sender knew an earlier session of the receiver
----    stamp    see hearsay.flow. If the message is `urgent` or follows a gap, the receiver answers
----             at once, with the stamp as `echo`
----
----Entries and counts are valid for one pair of sessions. If `of` is not the receiver's session, the
----receiver ignores them and answers with its own. A node that meets a new session of a peer counts
----from 0 again. If there is a `snapshot` function, it first sends what that returns, so that a
----restarted peer gets back what it has forgotten. Entries may then come a second time: taking an
----entry twice must do no harm. Without a snapshot a restarted peer gets only what it had not
----confirmed.
+---If there is a `snapshot` function, a restarted peer first gets what that returns, and so gets
+---back what it has forgotten. Entries may then come a second time: taking an entry twice must do
+---no harm. Without a snapshot a restarted peer gets only what it had not confirmed.
 ---
 ---Cost: n(n-1) messages a window, more while a peer catches up, and none when there is no news. A
 ---node keeps the entries that a peer has not confirmed. With a `snapshot` function it keeps at most

@@ -71,26 +71,6 @@
 ---node logs a warning if it detects the case. But if an entry was removed after the copy was made,
 ---and its writer has since been forgotten, the copy brings that entry back on all nodes. An empty
 ---disk never brings an entry back.
----
----**Invariants:**
----
----1. A node shows a change only together with all changes that its writer had seen, and never shows
----   half of a change.
----2. A durable node sends only what is on its disk.
----3. A local expiry removes nothing from other nodes, unless the clock runs over twice as fast.
----4. A single wrong wall clock hides entries only at its own node, and only until that node hears
----   from the others. The exceptions are under "Time to live".
----5. Apart from that, a write that has expired at a running node does not return there.
----6. Nodes that can communicate eventually agree, even if one starts from an old copy of its disk.
----7. An incarnation is forgotten only once no node has its writes or lacks its removals.
----8. A node serves either all of its stored map or none of it, however large the map is.
----9. A change costs each peer about the same, however many nodes there are, unless links fail.
----10. Memory, disk space and time are proportional to the live entries and set elements.
----
----Sources: P. S. Almeida, A. Shoker, C. Baquero, Delta State Replicated Data Types, JPDC 111, 2018,
----for dot stores, causal contexts and delta intervals. V. Enes, C. Baquero, P. S. Almeida,
----A. Shoker, Join Decompositions for Efficient Synchronization of CRDTs after a Network Partition,
----2016, for digest-driven repair. `lua/hearsay/crdt/map/sync.lua` explains the protocol.
 ---@class hearsay.crdt.map
 local map = {}
 

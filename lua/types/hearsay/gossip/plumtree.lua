@@ -10,15 +10,6 @@
 ---their values' ids on all links. A node that still lacks an announced value after `timeout` asks
 ---for it, which *grafts* that link back into the tree.
 ---
----    plum_values   a value with its id and root, sent over the eager links
----    plum_prune    asks the receiver to stop sending the values of one root
----    plum_ihave    announces ids; hearsay.gossip.link repeats them until they are confirmed
----    plum_graft    asks for missing values, and makes the link eager again for their roots
----    plum_repair   carries the values that a graft asked for (hearsay.internal.transfer)
----
----Invariant: pruning never affects announcements. So a broken tree delays values, but loses none.
----A node even announces a value to its sender, which may have restarted since it sent the value.
----
 ---Cost, with e links among n nodes: n-1 messages per value, along the fastest paths. Until a root's
 ---tree has formed, each of its values costs 2e - (n - 1) messages, plus the prunes. There are up to
 ---2e announcements per window, and no messages when nothing is new.
@@ -28,16 +19,6 @@
 ---being lost, links are repeatedly grafted and pruned, and a value costs up to 2e messages. After a
 ---restart or a long outage, the links' repair compares the values instead of the ids. Values that
 ---arrive that way have no id, and are not sent along the trees.
----
----Source: Leitao, Pereira, Rodrigues, Epidemic Broadcast Trees, 2007. We depart from the paper in
----three ways:
----
----- The paper announces an id once, on pruned links, and relies on a membership service to report
----  failed links. We have no such service, so we announce ids on all links until they are
----  confirmed.
----- The paper has one tree for all values. Concurrent values from different nodes prune that tree
----  in several places at once, which disconnects it. So each root has its own tree.
----- Trees are not optimized by hop count. The first copy of a value to arrive decides the parent.
 ---@class hearsay.gossip.plumtree
 local plumtree = {}
 
