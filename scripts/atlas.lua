@@ -1,12 +1,11 @@
--- Runs every way to solve every challenge, calm and under faults, and writes the tables of
--- challenges/variants/README.md: make variant-tables [SEEDS=n] [ONLY=text].
+-- Runs every way to solve every challenge, calm and under faults, and writes their figures as tables
+-- into build/variants.md: make variant-tables [SEEDS=n] [ONLY=text].
 --
 -- Each row is run with seeds 1..n without faults, as often under partitions, and for a timed
 -- challenge on a busy machine; then with each other kind of fault, and with a long outage on a slow
 -- link, a few seeds each. A row is *broken by* a fault when one of its runs was not valid. The runs
 -- share all processors; what they measure is virtual time, so the tables are the same on any
--- machine. Each table whose rows have all run goes between two comments in the page that name its
--- challenge.
+-- machine. Published rows are other people's solutions, each from one run under Maelstrom.
 -- build/atlas.html has the same as pictures: messages against latency, with the frontier.
 
 local batch = require "sim.batch"
@@ -18,7 +17,7 @@ local report = require "sim.report.page"
 local system = require "sim.base.system"
 
 local catalogue = dofile("scripts/atlas_catalogue.lua")
-local PAGE = "challenges/variants/README.md"
+local PAGE = "build/variants.md"
 local PICTURES = "build/atlas.html"
 
 local seeds = tonumber(arg[1]) or 5
@@ -142,7 +141,7 @@ end
 
 -- The path of a row's script, from the folder of the page.
 local function link_to(row)
-  return row[2]:match("^challenges/variants/(%S+)") or "../" .. row[2]:match("^challenges/(%S+)")
+  return "../" .. row[2]:match("^%S+")
 end
 
 local function table_of(challenge, jobs)
@@ -211,18 +210,13 @@ assert(system.write(PICTURES,
   report.render("The challenges: messages against latency", { "heading", "frontier" }, groups)))
 io.stderr:write(PICTURES, "\n")
 
-local page = assert(system.read(PAGE))
+local tables = {}
 for _, challenge in ipairs(catalogue) do
   local text, count = table_of(challenge, jobs)
   if count > 0 then
-    io.stdout:write("\n", challenge.name, "\n\n", text, "\n")
-  end
-  if count == #challenge.rows then
-    local first, last = "<!-- atlas " .. challenge.name .. " -->\n", "<!-- end -->"
-    local _, from = page:find(first, 1, true)
-    local to = page:find(last, from or 1, true)
-    assert(from and to, PAGE .. ": no place for the table of " .. challenge.name)
-    page = page:sub(1, from) .. text .. "\n" .. page:sub(to)
+    table.insert(tables, ("## %s\n\n%s\n"):format(challenge.name, text))
   end
 end
+local page = table.concat(tables, "\n")
+io.stdout:write(page)
 assert(system.write(PAGE, page))

@@ -1,21 +1,18 @@
 --- The parts of the manual that are made from the simulator's own records. In a page, such a part
 --- stands between `<!-- make docs: NAME -->` and `<!-- end -->`. An argument may follow the name.
 
-local checks = require "sim.run.recovery.checks"
 local faults = require "sim.nemesis.faults"
-local linux = require "docs.linux"
 local lists = require "sim.base.lists"
 local messages = require "docs.messages"
 local options = require "docs.options"
 local pages = require "sim.cli.manual"
-local styles = require "docs.strategies"
 local verdicts = require "docs.verdicts"
 
 local DRAWN = { ["by the adversary"] = "only in runs that aim at single messages (`--adversary`)" }
 
 local manual = {}
 
-local TOPICS = { "commands", "faults", "linux", "messages", "results", "search" }
+local TOPICS = { "commands", "faults", "messages", "results" }
 local PART = "(<!%-%- make docs: (%S+) (%S-) ?%-%->\n).-(<!%-%- end)"
 
 ---@param fault sim.Fault
@@ -50,17 +47,9 @@ function PARTS.faults()
   return table.concat(lines, "\n")
 end
 
----@return string
-function PARTS.checks()
-  return "| check | what it demands |\n| --- | --- |\n" .. table.concat(lists.map(checks,
-    function(check) return ("| %s | %s |"):format(check.name, check.demand) end), "\n")
-end
-
 PARTS.messages, PARTS.service = messages.of_workload, messages.of_service
 PARTS.start, PARTS.errors = messages.of_start, messages.errors
-PARTS.codes, PARTS.styles = verdicts, styles
-PARTS.linux_calls, PARTS.linux_options = linux.calls, linux.options
-PARTS.linux_refusals = linux.refusals
+PARTS.codes = verdicts
 PARTS.commands, PARTS.options = options.overview, options.reference
 
 --- The pages, with their parts made anew.

@@ -1,8 +1,8 @@
 -- #slow
--- The commands with which lua/docs/cart.md runs its script over NATS. Its blocks are marked as
+-- The commands with which lua/docs/nodes.md runs its cart over NATS. Their blocks are marked as
 -- text, so that tests/project/docs does not run them without a server of its own.
 --
--- If HEARSAY names an installed executable, this runs the whole page with it, and never as root.
+-- If HEARSAY names an installed executable, this runs the whole section with it, and never as root.
 
 local isolation = dofile("tests/helpers/isolation.lua")
 local json = require "hearsay.json"
@@ -10,7 +10,7 @@ local page = dofile("tests/project/docs/page.lua")
 local reader = dofile("tests/project/docs/reader.lua")
 local shell = dofile("tests/helpers/shell.lua")
 
-local PAGE = "lua/docs/cart.md"
+local PAGE = "lua/docs/nodes.md"
 local INSTALLED = os.getenv("HEARSAY")
 
 describe("the manual's cart", function()
@@ -51,7 +51,8 @@ describe("the manual's cart", function()
   end
 
   it("answers as the page shows, also after all nodes have stopped", function()
-    local blocks, text = page.blocks(shell.read(PAGE)), shell.read(PAGE)
+    local text = shell.read(PAGE):match("\n## A replicated cart\n(.-)\n## ")
+    local blocks = page.blocks(text)
     sh:write(blocks[1].name, blocks[1].text)
     reader.move_in(PAGE, sh.folder)
     if INSTALLED then

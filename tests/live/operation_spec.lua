@@ -539,7 +539,7 @@ describe("a host of ./live", function()
     if not os.execute("command -v systemd-analyze >/dev/null") then
       return pending("skipped: there is no systemd-analyze")
     end
-    local unit = shell.read("lua/docs/real-machines.md"):match("```ini\n(.-)```")
+    local unit = shell.read("lua/docs/clusters.md"):match("```ini\n(.-)```")
       :gsub("=hearsay live", function() return "=" .. sh.root .. "/live" end) -- it must exist
     local ran = sh:run("systemd-analyze verify " .. sh:write("hearsay.service", unit))
     assert.equal(0, ran.status, ran.err)

@@ -1,5 +1,5 @@
 -- #slow
--- The page about outside services, whose last example runs a mailer on NATS.
+-- The page about specs and outside services, whose last example runs a mailer on NATS.
 
 local isolation = dofile("tests/helpers/isolation.lua")
 local page = dofile("tests/project/docs/page.lua")
@@ -13,7 +13,7 @@ describe("the manual's mailer", function()
     return pending("skipped: there is no ./live, no nats-server or no python3")
   end
 
-  it("runs in a spec, in three searches and on NATS", function()
-    assert.equal(5, page.run("lua/docs/outside.md"))
+  it("runs in a spec, in two searches and on NATS, after the page's other specs", function()
+    assert.equal(7, page.run("lua/docs/testing.md"))
   end)
 end)

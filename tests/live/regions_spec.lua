@@ -109,12 +109,12 @@ describe("the regions of ./live", function()
     await_status(cluster, "\nhealthy")
   end)
 
-  it("run the example of graphs.md", function()
+  it("run the example of gossip.md", function()
     local folder, commands = sh:path("page"), {}
     local page = dofile("tests/project/docs/page.lua")
     sh:run(("mkdir page && cd page && %s/sim new 3e --solution"):format(sh.root),
       { cwd = sh.folder })
-    for _, block in ipairs(page.blocks(shell.read("lua/docs/graphs.md"))) do
+    for _, block in ipairs(page.blocks(shell.read("lua/docs/gossip.md"))) do
       if block.name then
         sh:write("page/" .. block.name, block.text)
       end

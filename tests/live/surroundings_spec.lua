@@ -58,7 +58,7 @@ describe("the surroundings of a host:", function()
     end
     local shipped, logins = lab.configure("shipped")
     for i = 1, 3 do
-      local text = (shipped .. shell.read("lua/docs/real-machines.md"):match("```yaml\n(.-)```"))
+      local text = (shipped .. shell.read("lua/docs/clusters.md"):match("```yaml\n(.-)```"))
         :gsub("name: s1", "name: s" .. i):gsub('"192.0.2.1:6222', '"192.0.2.' .. i .. ":6222")
         :gsub("192.0.2.(%d):6222", function(k) return "127.0.0.1:" .. routes[tonumber(k)].port end)
         :gsub("nats%-data", sh:path("manual" .. i))

@@ -56,6 +56,21 @@ function manual.pages()
   return pages
 end
 
+--- Returns the topics that the index gives to single sections, each with the address of its
+--- section, such as `graphs#gossip-policies`.
+---@return {topic: string, address: string}[]
+function manual.section_topics()
+  local by_path, found = {}, {}
+  for _, page in ipairs(manual.pages()) do
+    by_path[page.path] = page.topic
+  end
+  for topic, link in assert(assets.read(manual.INDEX)):gmatch("\n%[`(%S+)`%]%((%S+)%)") do
+    local path, anchor = manual.resolve(manual.INDEX, link)
+    table.insert(found, { topic = topic, address = by_path[path] .. "#" .. anchor })
+  end
+  return found
+end
+
 --- Returns the API reference page of each module. A page's topic is its module's name.
 ---@return sim.Page[]
 function manual.modules()

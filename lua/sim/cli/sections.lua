@@ -46,10 +46,12 @@ local function of_page(page)
   return found
 end
 
---- Returns the section that has the given address, or nil.
+--- Returns the section that has the given address or topic, or nil.
 ---@param address string
 ---@return sim.Section?
 function sections.at(address)
+  local named = lists.find(manual.section_topics(), function(one) return one.topic == address end)
+  address = named and named.address or address
   local topic = address:match("^[^#]*")
   local page = lists.find(manual.all(), function(one) return one.topic == topic end)
   return page and lists.find(of_page(page), function(one) return one.address == address end)

@@ -60,7 +60,7 @@ commands.names = {
 
 --- The topic of the manual that explains each command.
 commands.topics = {
-  test = "results", new = "challenges", challenge = "challenges", watch = "policies",
+  test = "results", new = "challenges", challenge = "challenges", watch = "graphs",
   explore = "exploring", shrink = "exploring", replay = "exploring", compare = "experiments",
   topology = "graphs", check = "results", report = "results", serve = "results",
   completion = "install", console = "testing",

@@ -1,4 +1,4 @@
---- Checks the table that a server file returns, and reads its roles. See lua/docs/server-files.md.
+--- Checks the table that a server file returns, and reads its roles. See lua/docs/servers.md.
 
 local failure = require "sim.base.failure"
 local lists = require "sim.base.lists"

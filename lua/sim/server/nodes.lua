@@ -1,5 +1,5 @@
 --- Implements the node objects that a server file receives, and their methods for connecting to a
---- node. lua/docs/server-files.md describes them.
+--- node. lua/docs/servers.md describes them.
 
 local http = require "sim.server.protocols.http"
 local msgpack = require "sim.server.protocols.msgpack"

@@ -7,7 +7,9 @@ local page = dofile("tests/project/docs/page.lua")
 local shell = dofile("tests/helpers/shell.lua")
 
 -- The specs of tests/live run these pages.
-local NEEDS_NATS = { ["lua/docs/real-machines.md"] = true, ["lua/docs/outside.md"] = true }
+local NEEDS_NATS = { ["lua/docs/clusters.md"] = true, ["lua/docs/testing.md"] = true }
+
+local FIGURES = "tests/project/bench/README.md"
 
 local function shows_output(path)
   local previous
@@ -21,7 +23,7 @@ local function shows_output(path)
 end
 
 describe("the simulator's page", function()
-  for _, path in ipairs(shell.lines(shell.output("ls lua/docs/*.md"))) do
+  for _, path in ipairs(shell.lines(shell.output("ls lua/docs/*.md " .. FIGURES))) do
     if shows_output(path) and not page.needs_servers(path) and not NEEDS_NATS[path] then
       it(path .. " shows what its commands print", function()
         if isolation.obstacle() then

@@ -3,7 +3,7 @@
 --- Markdown are made from it, so none of them has to order evidence or read a sentence.
 ---
 --- An account is plain data. It can be kept after its run, and accounts.plain prepares it for
---- another thread. core/sim/README.md says how a finding gets from a detector to the screen.
+--- another thread. core/README.md says how a finding gets from a detector to the screen.
 
 local build_items = require "sim.show.account.build"
 local copy_of = require "sim.base.copy"

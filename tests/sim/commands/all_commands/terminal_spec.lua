@@ -84,7 +84,7 @@ describe("in a terminal", function()
       local output, status = run(variables, table.concat(lines, " &&\n"))
       assert.equal(0, status)
       assert(#screen_of(output) > 1000)
-      assert.equal(has_color, output:find("\27[1mA node and its C objects", 1, true) ~= nil)
+      assert.equal(has_color, output:find("\27[1mNodes", 1, true) ~= nil)
       assert.equal(has_color, output:find("\27") ~= nil)
     end)
 
@@ -111,21 +111,21 @@ describe("in a terminal", function()
     local PATH = 'PATH="$PWD/bin:$PATH"'
 
     it("goes to less, which is told to show colours", function()
-      assert.equal("less -R FX\r\n\27[1mA node and its C objects\27[0m\r\n",
+      assert.equal("less -R FX\r\n\27[1mNodes\27[0m\r\n",
         (run(PATH, "./sim help lua")))
       assert.matches("^less %-R %-i\r\nUsage", (run(PATH .. " LESS=-i", "./sim test --help")))
       assert.matches("^less %-R FX\r\nUsage", (run(PATH, "./node --help")))
     end)
 
     it("goes to another pager without colours, and that may end early", function()
-      assert.same({ "A node and its C objects\r\n", 0 },
+      assert.same({ "Nodes\r\n", 0 },
         { run("PAGER='head -n 1'", "./sim help lua") })
     end)
 
     it("is printed if it is short, goes to a pipe, or the pager is missing", function()
       assert.matches("^Usage", (run(PATH, "./sim --help")))
-      assert.matches("^A node", (run(PATH, "./sim help lua | cat")))
-      assert.matches("A node and its C objects.*Profiling", (run("PAGER=./gone", "./sim help lua")))
+      assert.matches("^Nodes", (run(PATH, "./sim help lua | cat")))
+      assert.matches("Nodes.*Profiling", (run("PAGER=./gone", "./sim help lua")))
     end)
 
     it("survives a missing pager, even if it is longer than a pipe's buffer", function()

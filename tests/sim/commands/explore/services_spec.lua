@@ -8,7 +8,24 @@ local page = dofile("tests/project/docs/page.lua")
 local shell = dofile("tests/helpers/shell.lua")
 
 local sh = shell.open(teardown)
-page.write_borrowed_files("lua/docs/", "<!-- files: outside.md -->", sh.folder)
+page.write_borrowed_files("lua/docs/", "<!-- files: testing.md -->", sh.folder)
+
+-- This node acknowledges a signup at once, and gives its mail up after ten attempts.
+sh:write("ten_times.lua", [[
+local node = require "hearsay"
+
+node.on("signup", { user = "string" }, function(msg)
+  local mail = { type = "send_mail", to = msg.body.user, key = msg.body.user }
+  node.spawn(function()
+    for _ = 1, 10 do
+      if node.rpc("mailer", mail, 1) then
+        return
+      end
+    end
+  end)
+  return { type = "signup_ok" }
+end)
+]])
 
 local function sim(words)
   return sh:run(sh.root .. "/sim " .. words, { cwd = sh.folder })

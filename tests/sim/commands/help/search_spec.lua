@@ -19,6 +19,8 @@ describe("the search of the manual", function()
     { "kill a node", "faults#kill-a-node" },
     { "stable latency", "experiments#delivery-latency" },
     { "C tests", "tests" },
+    { "C module", "lua#c-modules" },
+    { "bytes", "experiments#bytes" },
   }) do
     it(("leads from %q to %s"):format(case[1], case[2]), function()
       assert.equal(case[2], addresses(case[1])[1])
@@ -43,7 +45,7 @@ describe("the search of the manual", function()
   it("puts a page for contributors behind a user's page with the same word", function()
     local found = addresses("specs")
     assert.equal("testing", found[1]:match("^[^#]*"))
-    assert(lists.contains(found, "tests#the-specs-of-the-commands"))
+    assert(lists.contains(found, "tests"))
   end)
 
   it("gives the forms of a word one stem", function()

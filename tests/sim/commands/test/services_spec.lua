@@ -7,7 +7,7 @@ local page = dofile("tests/project/docs/page.lua")
 local shell = dofile("tests/helpers/shell.lua")
 
 local sh = shell.open(teardown)
-page.write_borrowed_files("lua/docs/", "<!-- files: outside.md -->", sh.folder)
+page.write_borrowed_files("lua/docs/", "<!-- files: testing.md -->", sh.folder)
 
 local function sim(words)
   return sh:run(sh.root .. "/sim " .. words, { cwd = sh.folder })

@@ -8,7 +8,7 @@ local shell = dofile("tests/helpers/shell.lua")
 local KEY = "verdict-record"
 
 local sh = shell.open(teardown)
-page.write_borrowed_files("lua/docs/", "<!-- files: outside.md -->", sh.folder)
+page.write_borrowed_files("lua/docs/", "<!-- files: testing.md -->", sh.folder)
 
 local function sim(words)
   return sh:run(sh.root .. "/sim " .. words, { cwd = sh.folder })
