@@ -88,7 +88,7 @@ local compare = {
       values = challenges.option.values,
       help = "Use the options and the limits of a challenge" },
     { name = "limits", key = "bounds", takes = "LIST", parse = limits.kind, shown = "none",
-      is_neutral = true,
+      is_neutral = true, adds_up = true,
       help = "Limits such as messages=20,reached=99%. They can apply to "
         .. table.concat(figures.names, ", ") .. ", and your own metrics" },
     { name = "cost", takes = "FIGURE", values = figures.names, parse = kinds.any_text,

@@ -134,9 +134,11 @@ local function take_option(opts, option, text, command)
   local earlier = text and opts.given[option.name]
   if earlier and option.joined_by then
     text = earlier .. option.joined_by .. text
-  elseif earlier and option.is_given_once then
-    refuse("--%s is given twice; join the lists with a comma: --%s %s", option.name, option.name,
-      kinds.quote(earlier .. "," .. text))
+  elseif earlier and option.adds_up then
+    text = table.concat(lists.distinct(kinds.split(earlier .. "," .. text)), ",")
+  elseif earlier and option.many and earlier ~= text then
+    table.insert(opts.notes, format.clean(("warning: --%s %s replaces %s; to have both, join them "
+      .. "with a comma"):format(option.name, text, earlier)))
   end
   ---@type any, string?
   local value, hint = not option.default, nil

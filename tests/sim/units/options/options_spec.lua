@@ -47,6 +47,31 @@ describe("options", function()
     }, opts)
   end)
 
+  for _, case in ipairs({
+    { "test", "--nemesis", "kill,loss", "loss,pause", "kill,loss,pause" },
+    { "test", "--nemesis", "partition", "partition", "partition" },
+    { "test", "--faults", "kill:n1@1-2", "loss@3-4", "kill:n1@1-2,loss@3-4" },
+    { "test", "--ambush", "kill", "pause", "kill,pause" },
+    { "test", "--adversary", "kill", "pause", "kill,pause" },
+    { "explore", "--also", "kill", "skew", "kill,skew" },
+    { "explore", "--without", "kill", "skew", "kill,skew" },
+    { "compare", "--limits", "messages=20", "median=1000", "messages=20,median=1000" },
+    { "test", "--rate", "10", "20", "20" },
+  }) do
+    local name, flag, first, second, whole = table.unpack(case)
+    it(("read %s %s, and then %s, as %s"):format(flag, first, second, whole), function()
+      assert.same(assert(parse_all({ "x.lua", flag, whole }, name)),
+        assert(parse_all({ "x.lua", flag, first, flag, second }, name)))
+    end)
+  end
+
+  it("keep the last consistency models, as Maelstrom does, and say so", function()
+    local opts = assert(parse("--consistency-models", "serializable",
+      "--consistency-models", "read-committed"))
+    assert.same({ "read-committed" }, opts.consistency_models)
+    assert.matches("read%-committed replaces serializable", opts.notes[1])
+  end)
+
   for line, expected in pairs({
     ["-w broadcast"] = { workload = "broadcast" },
     ["--workload=echo --rate=2.5 --rate 7"] = { workload = "echo", rate = 7 },
@@ -115,8 +140,6 @@ describe("options", function()
       .. "partition:n1+n2@12-15, in seconds" },
     { { "--faults", "kill@5-4" }, "--faults kill@5-4: expected faults such as kill:n3@4-9 or "
       .. "partition:n1+n2@12-15, in seconds" },
-    { { "--faults", "kill:n1@1-2", "--faults", "loss@3-4" },
-      "--faults is given twice; join the lists with a comma: --faults kill:n1@1-2,loss@3-4" },
     { { "--faults", "kil:n1@4-5" }, "--faults kil:n1@4-5: did you mean kill?" },
     { { "--faults", "reorder:n1@4-5" },
       "--faults reorder:n1@4-5: reorder does not take nodes: leave them out" },
