@@ -43,6 +43,19 @@ local function build_project(opts, words)
   end
 end
 
+-- Refuses a value such as `--nodes 5`, which names one node "5". Users expect five nodes, because
+-- `nodes = 5` is a count in a unit test, and one node passes where five would fail.
+---@param opts sim.CommandLine
+local function refuse_count_as_name(opts)
+  local run = opts.run
+  local count = run and lists.contains(opts.typed, "nodes") and not run.given["node-count"]
+    and tostring(run.given.nodes):match("^%d+$")
+  if count then
+    failure.raise(("--nodes takes the ids of the nodes; for a number of nodes, use --node-count "
+      .. "%s. For one node with this id, use --node %s"):format(count, count), failure.BAD_OPTIONS)
+  end
+end
+
 --- Parses a command's arguments, and finds its program. Raises a failure if the arguments are
 --- wrong.
 ---@param args string[] the words that follow the name of the command
@@ -64,6 +77,7 @@ function arguments.read(args, name, on_parsed)
   if opts.help then
     return opts
   elseif not opts.merge then
+    refuse_count_as_name(opts)
     build_project(opts, words)
   end
   if opts.run and not opts.merge then

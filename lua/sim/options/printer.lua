@@ -22,7 +22,9 @@ local function option_words(opts, overrides)
     if text == nil then
       text = opts.given[option.name] --[[@as string]]
     end
-    if text then
+    if option.name == "nodes" and text and text:find("^%d+$") then -- --nodes refuses a number
+      lists.append(words, { "--node", text })
+    elseif text then
       words[#words + 1] = option.short and "-" .. option.short or "--" .. option.name
       words[#words + 1] = option.takes and text or nil
     end

@@ -137,18 +137,6 @@ function unused.warning(flags, why)
     flags[2] and "have" or "has", why))
 end
 
--- Warns about a value such as `--nodes 5`, which names one node "5". Users expect five nodes,
--- because `nodes = 5` is a count in a unit test.
----@param opts sim.CommandLine
----@return string?
-local function count_as_name(opts)
-  local run = opts.run
-  local count = run and lists.contains(opts.typed, "nodes") and not run.given["node-count"]
-    and tostring(run.given.nodes):match("^%d+$")
-  return count and ("warning: --nodes %s names one node; for %s nodes use --node-count %s")
-    :format(count, count, count) or nil
-end
-
 -- Warns if the latencies of --network replace --latency between nodes. The warning does not call
 -- --latency unused, because it still applies to services such as lin-kv, which the nodes may call.
 ---@param opts sim.CommandLine
@@ -178,7 +166,6 @@ function unused.of(opts, command)
   local warnings = lists.map(sorted.keys(flags_of), function(why)
     return unused.warning(flags_of[why], why)
   end)
-  lists.append(warnings, { count_as_name(opts) })
   return lists.append(warnings, { replaced_latency(opts) })
 end
 

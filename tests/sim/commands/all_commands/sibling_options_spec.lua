@@ -43,7 +43,6 @@ describe("an option without effect gets a warning, and the command works:", func
       .. "not broadcast",
     ["test " .. ECHO .. " --nodes a --node-count 1"] = "--nodes has no effect: --node-count takes "
       .. "precedence",
-    ["test " .. ECHO .. " --nodes 3"] = "--nodes 3 names one node; for 3 nodes use --node-count 3",
     ["test " .. ECHO .. " --network world --latency 50"] = "--network world sets the latencies "
       .. "between nodes, so --latency applies only to services such as lin-kv",
     ["challenge --json --seed 2"] = "--json and --seed have no effect: without a name, challenge "
@@ -68,6 +67,20 @@ describe("an option without effect gets a warning, and the command works:", func
 
   it("but not if a challenge has set it", function()
     assert.equal("", sim("test --challenge 6a -w echo " .. ECHO .. " --rate 5").err)
+  end)
+end)
+
+describe("a number in place of the nodes' ids", function()
+  it("is refused, since one node would pass where three fail", function()
+    local ran = sim("test challenges/broadcast_3a.lua --nodes 3")
+    assert.equal(254, ran.status)
+    assert.matches("use --node-count 3", ran.err, 1, true)
+  end)
+
+  it("is an id after --node, also in the command that repeats the run", function()
+    local ran = sim("test challenges/broadcast_3a.lua --node 3 --time-limit 1 --json")
+    assert.equal(0, ran.status, ran.err)
+    assert.equal(0, run(json.decode(ran.out).command .. " --no-report").status)
   end)
 end)
 
