@@ -1,7 +1,8 @@
 /* hearsay.edn: reads EDN, the notation of Clojure, into the values of script/value.h.
  *
- * Keywords, symbols and characters become strings, and lists and sets become arrays. A key that is
- * not a string becomes its JSON text. A tag such as #jepsen.history.Op is dropped.
+ * Keywords, symbols and characters become strings, and lists and sets become arrays. A set is
+ * sorted, so that equal sets become equal arrays. A key that is not a string becomes its JSON text.
+ * A tag such as #jepsen.history.Op is dropped.
  *
  * The reader descends recursively, and builds the values on Lua's stack. It owns no memory, so any
  * function here may raise. It relies on the NUL that ends each Lua string, and refuses a text with
@@ -9,6 +10,7 @@
 #include "sim/bind/modules.h"
 
 #include <stdarg.h>
+#include <stdlib.h>
 #include <string.h>
 
 enum {
@@ -20,7 +22,7 @@ enum {
   SLOTS = BATCH + 8      /* the slots of Lua's stack that one level of nesting needs */
 };
 
-enum argument { TEXT = 1, TAKE, REFUSE };
+enum argument { TEXT = 1, TAKE, REFUSE, SETS };
 
 struct reader {
   lua_State *L;
@@ -29,6 +31,13 @@ struct reader {
   const char *counted; /* the position up to which lines have been counted */
   lua_Integer line;    /* the line number at `counted` */
   int key_depth;       /* how many keys of maps enclose `at` */
+};
+
+/* An item of a set, while the set is being sorted. */
+struct item {
+  lua_Integer place; /* its index in the unsorted list */
+  lua_Integer number;
+  const char *text; /* its JSON text, or NULL if it is the integer `number` */
 };
 
 static lua_Integer line_at(struct reader *r, const char *at)
@@ -159,6 +168,59 @@ static void push_list(struct reader *r, int depth)
     push_form(r, depth + 1);
     lua_rawseti(r->L, -2, i++);
   }
+}
+
+/* Integers come first, in their order. All other items follow in the order of their texts. */
+static int compare_items(const void *first, const void *second)
+{
+  const struct item *a = first, *b = second;
+  if (a->text != NULL && b->text != NULL)
+    return strcmp(a->text, b->text);
+  if (a->text != NULL || b->text != NULL)
+    return a->text != NULL ? 1 : -1;
+  return (a->number > b->number) - (a->number < b->number);
+}
+
+/* Describes an item of the list at the index `list`. The table above that list keeps its text. */
+static struct item item_of(struct reader *r, const char *open, int list, lua_Integer at)
+{
+  struct item item = {.place = at};
+  struct error e;
+  lua_rawgeti(r->L, list, at);
+  if (lua_isinteger(r->L, -1)) {
+    item.number = lua_tointeger(r->L, -1);
+  } else {
+    if (value_push_text(r->L, lua_gettop(r->L), VALUE_SORTED_KEYS, &e) != 0)
+      refuse(r, place(open), "an item of this set has no JSON text: %s", e.text);
+    item.text = lua_tostring(r->L, -1);
+    lua_rawseti(r->L, list + 1, at);
+  }
+  lua_pop(r->L, 1);
+  return item;
+}
+
+static void push_set(struct reader *r, int depth)
+{
+  lua_State *L = r->L;
+  const char *open = r->at++;
+  push_list(r, depth);
+  const int list = lua_gettop(L), count = (int)lua_rawlen(L, list);
+  lua_newtable(L);
+  struct item *items = lua_newuserdatauv(L, (size_t)count * sizeof *items, 0);
+  for (int i = 0; i < count; i++)
+    items[i] = item_of(r, open, list, i + 1);
+  qsort(items, (size_t)count, sizeof *items, compare_items);
+  lua_createtable(L, count, 0);
+  value_mark_array(L);
+  for (int i = 0; i < count; i++) {
+    lua_rawgeti(L, list, items[i].place);
+    lua_rawseti(L, -2, i + 1);
+  }
+  lua_replace(L, list);
+  lua_settop(L, list);
+  lua_pushvalue(L, list);
+  lua_pushboolean(L, 1);
+  lua_rawset(L, SETS);
 }
 
 static void push_key(struct reader *r, int depth)
@@ -314,8 +376,7 @@ static void push_form(struct reader *r, int depth)
   } else if (is_closing(next)) {
     refuse(r, place(r->at), "expected a value, got %c", next);
   } else if (next == '#' && r->at[1] == '{') {
-    r->at++;
-    push_list(r, depth);
+    push_set(r, depth);
   } else if (next == '#' && r->at[1] != '#') { /* a tag; ##Inf and ##NaN are words */
     next_word(r);
     push_form(r, depth + 1);
@@ -338,13 +399,15 @@ static void take_next(struct reader *r)
  * @tparam string text
  * @tparam function take is called with each value and the number of its line
  * @tparam function refuse is called for invalid EDN, and must raise. It gets the number of the
- *   line, the input that the message should begin with (often empty), and the rest of the message */
+ *   line, the input that the message should begin with (often empty), and the rest of the message
+ * @tparam table sets gets each array that was a set as a key */
 static int each(lua_State *L)
 {
   size_t length;
   const char *text = luaL_checklstring(L, TEXT, &length);
   luaL_checktype(L, TAKE, LUA_TFUNCTION);
   luaL_checktype(L, REFUSE, LUA_TFUNCTION);
+  luaL_checktype(L, SETS, LUA_TTABLE);
   luaL_checkstack(L, (MAX_DEPTH + 2) * SLOTS, NULL);
   struct reader r = {.L = L, .text = text, .at = text, .counted = text, .line = 1};
   if (strlen(text) < length)

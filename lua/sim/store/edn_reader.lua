@@ -9,6 +9,9 @@ local edn_reader = {}
 
 local QUOTED = 40 -- the most characters of the input that an error shows
 
+---@type table<table, true?>
+local sets = setmetatable({}, { __mode = "k" })
+
 ---@param line integer
 ---@param word string the input that the message begins with; may be empty
 ---@param cause string
@@ -21,7 +24,14 @@ end
 ---@param text string
 ---@param take fun(v: any, line: integer)
 function edn_reader.each(text, take)
-  edn.each(text, take, refuse)
+  edn.each(text, take, refuse, sets)
+end
+
+--- Whether an array that was read from EDN was a set there.
+---@param list table
+---@return boolean
+function edn_reader.was_set(list)
+  return sets[list] == true
 end
 
 return edn_reader

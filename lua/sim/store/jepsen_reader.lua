@@ -43,7 +43,7 @@ end
 ---@param v any
 ---@return boolean
 local function is_pair(v)
-  return is_list(v) and #v == 2
+  return is_list(v) and #v == 2 and not edn_reader.was_set(v)
 end
 
 -- Converts an :error, such as :net-timeout or [:precondition-failed "text"], to our error table.

@@ -90,6 +90,12 @@ describe("./sim check", function()
       "{:process %1 :f :%2 :type :invoke :value %3}\n{:process %1 :type :%4 :value %5}"))
   end
 
+  it("compares sets in any order, and takes no set for a key with its value", function()
+    assert.equal(0, check(edn("0 write #{1 2 3} | ok #{1 2 3}", "1 read nil | ok #{3 1 2}")).status)
+    assert.equal(1, check(edn("0 write #{1 2} | ok #{1 2}", "0 write #{3 4} | ok #{3 4}",
+      "1 read nil | ok #{1 2}")).status)
+  end)
+
   it("needs a success of each kind only in a history that Maelstrom wrote", function()
     finally(function() os.remove(sh:path("jepsen.log")) end)
     for options, status in pairs({ [""] = 0, ["-w lin-kv --bin mine"] = 1 }) do
