@@ -10,6 +10,8 @@ local sorted = require "hearsay.sorted"
 
 local THIRD = { title = "the third column" }
 local HEADER = 'a header that names the columns "source" and "target"'
+local WHICH_END = 'does a link %s at "%s" or at "%s"? Name the columns with its ends "source" and '
+  .. '"target", and delete the others'
 
 local edge_list = {}
 
@@ -60,9 +62,10 @@ function edge_list.read(rows, header, graph)
   local from, to, width = 1, 2, 3
   local column, field = 3, THIRD ---@type integer?, hearsay.graph_file.Field?
   if header and header.other_from then
-    refuse(header.row.line, 'does a link begin at "%s" or at "%s"? Name the columns with its ends '
-      .. '"source" and "target", and delete the other pair', header.row[header.from],
+    refuse(header.row.line, WHICH_END, "begin", header.row[header.from],
       header.row[header.other_from])
+  elseif header and header.other_to then
+    refuse(header.row.line, WHICH_END, "end", header.row[header.to], header.row[header.other_to])
   elseif header then
     from, to = header.from, assert(header.to)
   end

@@ -8,7 +8,8 @@ local add_to = require("hearsay.internal.lists").add
 ---@field from integer the column with the first end of each link, or with the node
 ---@field to? integer the column with the second end
 ---@field lists? table<integer, true> the columns with neighbours
----@field other_from? integer a later column that could be the first end, in another pair
+---@field other_from? integer a later column that could as well be the first end
+---@field other_to? integer a later column that could as well be the second end
 
 local ROLES = {}
 for role, words in pairs({
@@ -26,6 +27,29 @@ end
 
 local headers = {}
 
+---@param heading string
+---@return string? # such as "source" for "Source Region" or "sourceRegion"
+local function first_word(heading)
+  return heading:gsub("(%l)(%u)", "%1 %2"):lower():match("^%a%a+%f[%W]")
+end
+
+-- Returns a second column that could be one end of each link. It lies between the two ends, or it
+-- continues the first column, as "to_zone" after "to_region" does. Any other column, such as
+-- "start" in "src,dst,start", is an attribute of the link.
+---@param row hearsay.graph_file.Row
+---@param columns integer[] the candidates for this end
+---@param other_end integer
+---@return integer?
+local function second_candidate(row, columns, other_end)
+  local first, second = columns[1], columns[2]
+  if not second then
+    return nil
+  end
+  local is_between = second < other_end
+  local continues = second == first + 1 and first_word(row[first]) == first_word(row[second])
+  return (is_between or continues) and second or nil
+end
+
 --- Returns nil if the row is no such header.
 ---@param row hearsay.graph_file.Row
 ---@return hearsay.graph_file.Header?
@@ -34,7 +58,7 @@ function headers.find(row)
   for column, heading in ipairs(row) do
     local word = heading:lower():gsub("%W", "")
     local role = ROLES[word] or ROLES[word:gsub("%d+$", "#")]
-    local of_first_word = ROLES[heading:gsub("(%l)(%u)", "%1 %2"):lower():match("^%a%a+%f[%W]")]
+    local of_first_word = ROLES[first_word(heading)]
     if tonumber(heading) then
       return nil
     elseif role then
@@ -50,9 +74,12 @@ function headers.find(row)
   local to = exact.to or loose.to or has_latency and list
   if from and to then
     local pair = (row[from[1]] .. " " .. row[to[1]]):lower()
-    local is_clear = pair == "source target" or pair == "from to" or not to[2]
-    return { row = row, from = from[1], to = to[1],
-      other_from = not is_clear and from[2] or nil }
+    local header = { row = row, from = from[1], to = to[1] }
+    if pair ~= "source target" and pair ~= "from to" then
+      header.other_from = to[2] and from[2] or second_candidate(row, from, to[1])
+      header.other_to = to ~= list and second_candidate(row, to, from[1]) or nil
+    end
+    return header
   end
   from = from or exact.name
   return list and from and { row = row, from = from[1], lists = lists }
