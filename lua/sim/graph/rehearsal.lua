@@ -3,7 +3,8 @@
 --- `pairs` and clock. Each build has its own world, so the main run is not affected.
 ---
 --- Building a large graph is expensive. So only a few nodes build it at first, and the rest follow
---- only if one result differs from the simulator's own. A file that calls math.random may differ
+--- only if one result differs from the simulator's own. A few nodes may agree by chance, so the
+--- nodes of a small cluster then build their graphs too. A file that calls math.random may differ
 --- only occasionally, so it is tried with several seeds.
 
 local bundle = require "hearsay.bundle"
@@ -95,6 +96,13 @@ local function count_first(ids, own)
 end
 
 ---@param stage sim.graph.Stage
+---@return sim.graph.Stage
+local function with_few_nodes(stage)
+  return { path = stage.path, command = stage.command, regions = stage.regions,
+    limits = stage.limits, ids = { table.unpack(stage.ids, 1, FIRST_BUILDS) } }
+end
+
+---@param stage sim.graph.Stage
 ---@param known {hash: integer?, neighbours: sim.graph.Neighbours?}
 ---@param seed integer
 ---@return sim.graph.Rehearsal
@@ -108,9 +116,8 @@ local function rehearse(stage, known, seed)
     local build, why, is_slow = build_at(stage, seed, place, known, stage.regions)
     -- This is not an error, since a real node starts to count instructions only after a second.
     if is_slow and known.hash then
-      local few = { path = stage.path, command = stage.command, regions = stage.regions,
-        limits = stage.limits, ids = { table.unpack(ids, 1, FIRST_BUILDS) } }
-      return { is_slow = true, disagreement = rehearse(few, {}, seed).disagreement }
+      local few = rehearse(with_few_nodes(stage), {}, seed)
+      return { is_slow = true, disagreement = few.disagreement }
     elseif not build then
       return { error = { node = id, text = why } }
     end
@@ -128,6 +135,8 @@ local function rehearse(stage, known, seed)
     end))
   elseif differs then
     found.disagreement = disagreement.between(builds, ids)
+  elseif first < FIRST_BUILDS and #ids > FIRST_BUILDS then
+    found.disagreement = rehearse(with_few_nodes(stage), {}, seed).disagreement
   end
   return found
 end
