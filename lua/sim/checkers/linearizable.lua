@@ -6,6 +6,7 @@
 
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
+local refutations = require "sim.checkers.refutations"
 local register_search = require "sim.checkers.register_search"
 local sorted = require "hearsay.sorted"
 local value = require "sim.base.value"
@@ -238,7 +239,7 @@ function linearizable.check(history, options)
       worst[#worst + 1] = #worst < DETAILED and describe_obstacle(ops, obstacle) or nil
     end
   end
-  return {
+  local result = {
     ["valid?"] = #failures == 0 and (not given_up[1] or "unknown"),
     ["key-count"] = #keys,
     ["search-budget"] = budget,
@@ -252,6 +253,7 @@ function linearizable.check(history, options)
     ["null-read"] = null_read,
     ["unknown-field"] = unknown_field,
   }
+  return refutations.note(result, #failures > 0)
 end
 
 return linearizable

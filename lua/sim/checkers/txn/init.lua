@@ -14,6 +14,7 @@ local explain = require "sim.checkers.txn.explain"
 local lists = require "sim.base.lists"
 local models = require "sim.checkers.txn.models"
 local overlooked = require "sim.checkers.txn.overlooked"
+local refutations = require "sim.checkers.refutations"
 local sorted = require "hearsay.sorted"
 local transactions = require "sim.checkers.txn.transactions"
 local value = require "sim.base.value"
@@ -106,7 +107,7 @@ function txn.check(history, options, is_list)
   end
   local ruled_out, also_ruled_out = models.ruled_out(sorted.keys(book.cases))
   local may_miss = not is_list and (not types[1] or types[1] == EMPTY and not types[2])
-  return {
+  local result = {
     ["valid?"] = valid,
     ["dropped-writes"] = may_miss and overlooked.dropped(book, book.seen_by == "realtime") or nil,
     ["interleaved-writes"] = may_miss and forbidden.G0 and overlooked.interleaved(book) or nil,
@@ -125,6 +126,7 @@ function txn.check(history, options, is_list)
     ["unwritten-count"] = #book.unwritten,
     unwritten = describe_unwritten(book),
   }
+  return refutations.note(result, is_related and valid == false)
 end
 
 return txn

@@ -20,6 +20,7 @@ local watch_progress = require "sim.run.settling.watch_progress"
 local due_times = {}
 
 local MAX_SKIPS = 2 * timers.FIRINGS
+local LONGEST_SKIP = 31 * 24 * 3600 -- seconds; a longer timer stands for "never"
 
 -- Lets time pass without the nodes, and then lets them do what has become due.
 ---@param run sim.Driver
@@ -35,6 +36,14 @@ local function skip(run, seconds)
     world:resume(id)
   end
   run:wait(timing.QUIET, 2 * world:node_work())
+end
+
+---@param run sim.Driver
+---@param before table an earlier result of the checker
+---@return boolean
+local function has_improved(run, before)
+  local after = own_workload.result_now(run)
+  return after["valid?"] == true or settling.extent(after) < settling.extent(before)
 end
 
 -- Skips time until the slow timers have fired often enough, and the calls make no more progress.
@@ -57,10 +66,15 @@ local function seconds_that_help(run)
     skip(run, seconds)
     count, is_advancing = count + 1, has_advanced()
   until count >= (is_advancing and MAX_SKIPS or min_count)
-  local after = own_workload.result_now(run)
-  local helps = is_advancing or after["valid?"] == true
-    or settling.extent(after) < settling.extent(before)
-  return helps and count * seconds or nil
+  if is_advancing or has_improved(run, before) then
+    return count * seconds
+  end
+  local longest = math.ceil(settling.longest_timer(run, LONGEST_SKIP))
+  if longest <= seconds then
+    return nil
+  end
+  skip(run, longest) -- only once, since the simulator's own checks run in each second
+  return has_improved(run, before) and count * seconds + longest or nil
 end
 
 --- Returns the record of a run, in which a failure is undecided if skipping time reduces it.

@@ -11,6 +11,7 @@ local final_operations = require "sim.run.recovery.final_operations"
 local histories = require "sim.record.history"
 local lists = require "sim.base.lists"
 local pending = require "sim.diagnosis.pending"
+local refutations = require "sim.checkers.refutations"
 local results = require "sim.run.results"
 local settling = require "sim.run.settling"
 local timing = require "sim.record.timing"
@@ -79,6 +80,9 @@ end
 ---@param has_read_again boolean
 ---@return sim.Look
 local function look_at(run, checked, behind, has_read_again)
+  if behind == nil and refutations.has(checked.result) then
+    behind = false -- nothing is late, and new final reads would replace the evidence
+  end
   local valid = checked.result["valid?"]
   local is_good = not behind and (valid == true or valid ~= false and not has_read_again)
   local is_read = behind or behind == nil and (has_read_again or not is_good)

@@ -194,6 +194,11 @@ describe("a run with a service", function()
     assert.equal("UNKNOWN", search[KEY].mark)
   end)
 
+  it("is unknown if a weekly timer makes the calls, and invalid if it makes none", function()
+    assert.equal("UNKNOWN", test(node_with((NIGHTLY:gsub("86400", "604800"))))[KEY].mark)
+    assert.equal("INVALID", test(node_with("node.every(604800, node.now)"))[KEY].mark)
+  end)
+
   it("reports nothing that only the skipped time has caused", function()
     local found = test(node_with(BUSY:format(0.01, "user9") .. [[
       local last = node.now()
@@ -390,6 +395,40 @@ describe("a run of a user's workload with final reads", function()
       local found = test(shy("(reads == 0 or reads == 2 or reads == 3)") .. workload(change))
       assert.equal("INVALID", found[KEY].mark)
     end
+  end)
+
+  it("keeps a final read that is not linearizable, although later reads would be right", function()
+    local script = sh:write("stale.lua", [[local node, value, reads = require "hearsay", nil, 0
+      node.on("write", function(msg)
+        value = msg.body.value
+        return { type = "write_ok" }
+      end)
+      node.on("read", function()
+        reads = reads + 1
+        return { type = "read_ok", value = reads == 1 and 1 or value }
+      end)]])
+    local register = sh:write("register.lua", [[
+      local operations = require("sim.workloads.lin_kv").operations
+      return { operations = { read = operations.read, write = operations.write },
+        generator = function()
+          local count = 0
+          return function()
+            count = count + 1
+            return "write", { key = 0, value = count }
+          end
+        end,
+        final = function()
+          local has_read = false
+          return function()
+            if not has_read then
+              has_read = true
+              return "read", { key = 0 }
+            end
+          end
+        end,
+        check = require("sim.checkers.linearizable").check }]])
+    local found = test(script .. " --node-count 1 -w " .. register)
+    assert.same({ "INVALID", "history" }, { found[KEY].mark, found[KEY].kind })
   end)
 
   local JUDGES_EACH_READ = [[
