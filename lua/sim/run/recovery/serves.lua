@@ -1,6 +1,7 @@
 --- Every node that is up must answer each kind of operation again.
 
 local extension = require "sim.base.extension"
+local incidents = require "sim.record.incidents"
 local lists = require "sim.base.lists"
 local pending = require "sim.diagnosis.pending"
 local probing = require "sim.run.recovery.probing"
@@ -60,6 +61,16 @@ local function first_stuck(run, probes)
   end
 end
 
+-- Whether a node does answer a probe, but with a malformed reply. Such a node is not stuck, and
+-- more time would not help. The reply is a finding of its own.
+---@param run sim.Driver
+---@param probe sim.Probe
+---@return boolean
+local function answers_wrongly(run, probe)
+  return probe.err ~= nil and probe.err.name == "malformed_reply"
+    and incidents.first(run, "malformed reply") ~= nil
+end
+
 -- The nodes that have answered every probe.
 ---@param run sim.Driver
 ---@param probes sim.Probe[]
@@ -94,7 +105,9 @@ local function attempt(run, progress)
   if stuck or run:time_us() - began_us > run.timeout * 1e6 then
     run.pending = pending.read(run)
   end
-  if stuck then
+  if stuck and answers_wrongly(run, stuck) then
+    return true
+  elseif stuck then
     local last_reply = "no reply"
     if stuck.err then
       last_reply = getmetatable(stuck.err) and tostring(stuck.err)

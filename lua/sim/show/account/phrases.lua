@@ -8,6 +8,7 @@ local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local stale = require "sim.services.stale"
 local value = require "sim.base.value"
+local warnings = require "sim.base.warnings"
 local words = require "sim.diagnosis.words"
 local workloads = require "sim.workloads"
 
@@ -88,10 +89,11 @@ function phrases.no_final_read()
 end
 
 ---@type sim.Phrase
-function phrases.hung(found)
+function phrases.hung(found, run)
   local ids = lists.map(found.evidence.silences, function(of) return of.node end)
-  return ("%s stopped answering%s at %s"):format(format.nodes(ids), ids[2] and ", the first" or "",
-    format.seconds(found.time))
+  local storm = warnings.find(run.warnings, "message storm") and "in a storm of messages, " or ""
+  return ("%s%s stopped answering%s at %s"):format(storm, format.nodes(ids),
+    ids[2] and ", the first" or "", format.seconds(found.time))
 end
 
 ---@type sim.Phrase

@@ -33,6 +33,20 @@ function words.unsettled(found, run)
     or "the nodes are too busy to wait longer")
 end
 
+-- Returns the words that follow "after the load", and say what has disturbed it.
+---@param run sim.Run
+---@return string
+local function disturbance(run)
+  if timeline.is_fault_free(run) then
+    return ", without any fault"
+  elseif timing.outage(run) > 0 then
+    return (", which had an outage of %g s"):format(math.ceil(timing.outage(run) * 10) / 10)
+  elseif (run.opts.loss or 0) > 0 then
+    return (", with %g%% loss"):format(100 * run.opts.loss)
+  end
+  return ""
+end
+
 ---@param run sim.Run
 ---@return string
 function words.delay(_, run)
@@ -42,11 +56,9 @@ function words.delay(_, run)
       or "the nodes recover late: they serve only if the run waits longer"
   end
   local from = delay.missed_seconds and format.whole(delay.missed_seconds) .. " to" or "about"
-  local text = ("%s %s %s s after the load, %s"):format(
+  local text = ("%s %s %s s after the load%s"):format(
     delay.is_of_values and "some values arrived only" or "the nodes recover late: they serve",
-    from, format.whole(math.floor(delay.seconds + 0.5)),
-    timeline.is_fault_free(run) and "without any fault"
-      or ("which had an outage of %g s"):format(math.ceil(timing.outage(run) * 10) / 10))
+    from, format.whole(math.floor(delay.seconds + 0.5)), disturbance(run))
   return delay.needs_no_fault and text .. ". Without the faults they do not arrive in time either"
     or text
 end

@@ -2,6 +2,7 @@
 -- The headline and the first rows of a failure name its cause.
 
 local bench = dofile("tests/helpers/bench.lua")
+local headline = require "sim.show.account.headline"
 local shell = dofile("tests/helpers/shell.lua")
 local verdicts = require "sim.show.verdict"
 
@@ -107,6 +108,40 @@ describe("the cause of a failure is", function()
       verdicts.of(run).headline)
     assert.matches("^Stopped: n1 last answered at.*answers for the last time", rows_of(run))
     assert.not_matches("partition", rows_of(run))
+  end)
+
+  it("a storm, if a node stops answering in one", function()
+    local run = bench.run([[
+      node.on("beat", function() end)
+      node.on_init(function()
+        node.every(0.001, function()
+          for _ = 1, 3 do node.send(node.peers[1], { type = "beat" }) end
+        end)
+      end)
+      local count = 0
+      node.on("echo", function(msg)
+        count = count + 1
+        node.sleep(node.id == "n1" and count > 3 and 1000 or 0)
+        return { type = "echo_ok", echo = msg.body.echo }
+      end)]], "-w echo --node-count 2 --time-limit 15")
+    assert.matches("^in a storm of messages, n1 stopped answering at",
+      headline.reservation(run, run.decision))
+  end)
+
+  it("the loss of messages, and no outage, if values come late under --loss", function()
+    local out = sim(("test %s/challenges/broadcast_3e.lua policy=direct --challenge 3e --loss 0.2 "
+      .. "--no-report"):format(sh.root))
+    assert.matches("s after the load, with 20% loss", out, 1, true)
+  end)
+
+  it("a malformed reply in a search, and not a stuck node", function()
+    sh:write("typo.lua", [[require("hearsay").on("echo", function(msg)
+      return { type = "echo_ok", echo = msg.echo }
+    end)]])
+    local out, status = sim("explore typo.lua")
+    assert.equal(1, status)
+    assert.matches('INVALID 1 reply is malformed', out)
+    assert.not_matches("stuck", out)
   end)
 
   describe("a node that is no longer read", function()
