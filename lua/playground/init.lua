@@ -17,12 +17,19 @@ local report = require "sim.report"
 local results = require "sim.run.results"
 local runner = require "sim.run.runner"
 local system = require "sim.base.system"
+local unused = require "sim.options.unused"
 local verdicts = require "sim.show.verdict"
 
 local FOLDER = "run"
 local NO_HELP = "The playground has no --help. It takes the options of hearsay test, such as "
   .. "--node-count 5, --rate 100, --time-limit 20, --latency 100 and --seed 2. The manual's page "
   .. "of commands lists them all."
+local NO_TEST_COUNT = "The playground makes one run at a time, so it has no --test-count. Choose "
+  .. "that run with --seed."
+
+-- These options change only what the command prints or stores, so the run is the same without them.
+local OF_TERMINAL = { "color", "edn", "json", "log-net-recv", "log-net-send", "log-stderr", "open",
+  "profile", "store", "verbose" }
 
 -- The page has no other command. The parser would load them all to explain an unknown option.
 commands.names = { "test" }
@@ -46,13 +53,25 @@ local function show_progress(world, seconds)
   step()
 end
 
-local last -- the last run, for its page
+-- Returns the warnings that a terminal would print about the options, and one about the options
+-- that need a terminal.
+local function notes_of(opts)
+  local flags = lists.map(opts.typed, function(name)
+    return lists.contains(OF_TERMINAL, name) and "--" .. name or nil
+  end)
+  return lists.append({ flags[1] and unused.warning(flags, "the playground has no terminal") },
+    lists.filter(opts.notes, function(note) return note:find("^warning: ") end))
+end
+
+local last, last_notes -- the last run and the notes about its options, for its page
 
 local function test(name, words)
   local opts, message = failure.catch(arguments.read, words, "test")
   local run
   if opts and opts.help then
     message = NO_HELP
+  elseif opts and opts.test_count > 1 then
+    message = NO_TEST_COUNT
   elseif opts then
     run, message = runner.run(opts.run, { tells_late = true, on_start = function(world)
       if opts.report then
@@ -66,7 +85,7 @@ local function test(name, words)
   end
   local task = challenges.tasks[opts.challenge or name]
   run = results.for_challenge(follow_up.of(run), task and task.name)
-  last = run
+  last, last_notes = run, notes_of(opts)
   local of, account = keys.figures(run), accounts.of(run)
   local judged = task and (account.challenge or not task.limits) and task or nil
   local is_passed, rows = challenges.judge(judged or {}, of)
@@ -85,7 +104,7 @@ local function write_page()
     assert(system.write(("%s/node-logs/%s.log"):format(FOLDER, id), last.logs[id]))
   end
   last.store = FOLDER
-  report.make(last)
+  report.make(last, false, last_notes)
 end
 
 --- Runs a test and writes `run/results.json`: `problem`, why it could not run; or
