@@ -1,14 +1,17 @@
 --- Checks, for `status`, that requests to `any` and to the services are answered. NATS gives each
 -- such request to one member of a queue group, even if that member or its server is frozen. So a
--- single answer proves little, and we send many requests.
+-- single answer proves little, and we send many requests. It also checks that the services can use
+-- their store. Only they can tell, since their NATS user may have other permissions than ours.
 -- @module live.probes
 
 local clusters = require "live.cluster"
+local json = require "hearsay.json"
 local machine = require "hearsay.machine"
 local token = require "live.token"
 
 local COUNT = 24 -- requests; if a third are lost, all 24 are answered once in 17,000 tries
 local REQUEST = '{"type":"live_status"}'
+local STORE_SECONDS = 5 -- the time in which the services give up on a store that does not answer
 
 local probes = {}
 
@@ -17,11 +20,12 @@ local probes = {}
 ---@param connection table
 ---@param subject string
 ---@param seconds number
----@return boolean
+---@return boolean loses
+---@return boolean has_answered whether any request was answered
 local function loses_requests(connection, subject, seconds)
   local answer, _, is_nobody, is_denied = connection:ask(subject, REQUEST, seconds)
   if not answer then
-    return not (is_nobody or is_denied)
+    return not (is_nobody or is_denied), false
   end
   local inbox, missing, deadline = "_INBOX." .. token(), COUNT, machine.now() + seconds
   connection:subscribe(inbox)
@@ -33,7 +37,23 @@ local function loses_requests(connection, subject, seconds)
       missing = missing - (to == inbox and 1 or 0)
     end
   end
-  return missing > 0
+  return missing > 0, true
+end
+
+-- Returns a problem if the services cannot write to their store. We ask lin-tso for a timestamp,
+-- since that changes no stored value.
+---@param cluster table
+---@param seconds number
+---@return string?
+local function store_problem(cluster, seconds)
+  local text, why = cluster.connection:ask(cluster:subject("lin-tso"), '{"type":"ts"}',
+    seconds + STORE_SECONDS)
+  local answer = text and json.decode(text)
+  if type(answer) == "table" and answer.type == "error" then
+    why = answer.text
+  end
+  return why and ("the services fail (%s): check JetStream in the hosts' account, and the "
+    .. "permissions of their NATS user"):format(why)
 end
 
 ---@param cluster table see live.cluster
@@ -44,11 +64,16 @@ function probes.problems(cluster, seconds)
   if loses_requests(cluster.connection, cluster:subject(clusters.ANY), seconds) then
     table.insert(names, "`any`")
   end
-  if loses_requests(cluster.connection, cluster:subject("lin-tso"), seconds) then
+  local services = cluster:subject("lin-tso")
+  local loses, has_answered = loses_requests(cluster.connection, services, seconds)
+  if loses then
     table.insert(names, "the services") -- one process answers for all of them
   end
-  return { names[1] and ("requests to %s go unanswered for %g s: a NATS server may be frozen (see "
-    .. "its ping_interval), or a host overloaded"):format(table.concat(names, " and "), seconds) }
+  if names[1] then
+    return { ("requests to %s go unanswered for %g s: a NATS server may be frozen (see its "
+      .. "ping_interval), or a host overloaded"):format(table.concat(names, " and "), seconds) }
+  end
+  return { has_answered and store_problem(cluster, seconds) or nil }
 end
 
 return probes

@@ -192,19 +192,6 @@ local function wrong_ids(nodes, answers)
     .. "each machine; see hearsay help operations#wrong-ids"):format(table.concat(parts, ", "))
 end
 
--- Returns a problem if the services answer a request with an error. We ask lin-tso for a timestamp,
--- since that changes no stored value. A missing answer is not reported, since this user may have
--- access only to the nodes.
----@param cluster table
----@param seconds number
----@return string?
-local function services_problem(cluster, seconds)
-  local text = cluster.connection:ask(cluster:subject("lin-tso"), '{"type":"ts"}', seconds)
-  local answer = text and json.decode(text)
-  return type(answer) == "table" and answer.type == "error"
-    and ("the services fail (%s): check JetStream in the hosts' account"):format(answer.text) or nil
-end
-
 --- Asks the hosts and JetStream, and lists everything that makes the cluster unhealthy.
 ---@param cluster table
 ---@param seconds number
@@ -244,13 +231,7 @@ local function collect(cluster, seconds)
   end
   lists.append(problems, { wrong_ids(nodes, answers) })
   lists.append(problems, { graph_problem(nodes) })
-  local store_problem, lacks_jetstream = streams.of(cluster):problem()
-  if lacks_jetstream then
-    store_problem = services_problem(cluster, seconds)
-  end
-  if store_problem then
-    table.insert(problems, store_problem)
-  end
+  lists.append(problems, { streams.of(cluster):problem() })
   if count > 0 and not problems[1] then -- other problems explain lost requests better
     problems = json.array(probes.problems(cluster, seconds))
   elseif count == 0 then

@@ -183,15 +183,12 @@ function Stream:probe()
 end
 
 --- Explains why the bucket does not work, for `status`. It never creates the stream. Returns nil if
---- the bucket works or does not exist, or if this user has no permission to look at it.
+--- the bucket works or does not exist, or if this user has no permission to look at it. It also
+--- returns nil if our NATS account has no JetStream, since the hosts may use another account.
 ---@return string?
----@return boolean? lacks_jetstream true if our NATS account has no JetStream. That need not be a
----   problem, since the hosts may use another account
 function Stream:problem()
   local info, why, code, is_denied = self:info()
-  if code == NOT_IN_ACCOUNT then
-    return nil, true
-  elseif code == NOT_FOUND or is_denied then
+  if code == NOT_IN_ACCOUNT or code == NOT_FOUND or is_denied then
     return nil
   elseif not info then
     return why
