@@ -98,12 +98,14 @@ static natsStatus set_login(natsOptions *options, struct slice login)
 }
 
 /* Returns whether the server has closed the socket during the TLS handshake. The library reports
- * only OpenSSL's reason, as text, and for a reset connection that reason is "(null)". */
+ * only OpenSSL's reason, as text, and for a reset connection that reason is "(null)". A server at
+ * max_connections first sends its error in plain text, which OpenSSL takes for a wrong version. */
 static int has_hung_up(void)
 {
   const char *why = nats_GetLastError(NULL);
   return why != NULL &&
-         (strstr(why, "unexpected eof") != NULL || strstr(why, "handshake error: (null)") != NULL);
+         (strstr(why, "unexpected eof") != NULL || strstr(why, "handshake error: (null)") != NULL ||
+          strstr(why, "wrong version number") != NULL);
 }
 
 static natsStatus connect_in_time(natsOptions *options, natsConnection **connection)

@@ -187,9 +187,13 @@ describe("the connection to NATS", function()
     lab.await("a failure", function()
       return cluster:ask("lin-tso", { type = "ts" }).type == "error"
     end)
+    local status = sh:run("./live status --nats nats://127.0.0.1:" .. cluster.server.port)
+    assert.equal(1, status.status)
+    assert.matches("not healthy:.*the services fail", status.out)
     permit('">"')
     sh:run("kill -HUP " .. cluster.server.pid)
     cluster:insist("lin-tso", { type = "ts" })
+    assert.equal(0, cluster:live("status").status)
     assert.not_matches("the server is gone", host:log())
   end)
 
@@ -197,6 +201,21 @@ describe("the connection to NATS", function()
     local cluster = machines.cluster("crowded", { nodes = 1, program = ECHO,
       server = "-c " .. sh:write("crowded.conf", "max_connections: 1") })
     cluster:boot("a"):said("waits for NATS")
+  end)
+
+  it("waits for a server with TLS at max_connections", function()
+    local cluster = machines.cluster("packed", { nodes = 1, program = ECHO,
+      server = ("-js -sd %s -c %s"):format(sh:path("packed/js"),
+        sh:write("packed.conf", "max_connections: 4")) .. TLS })
+    cluster.prefix = "NATS_URL=tls://localhost:" .. cluster.server.port
+    cluster:boot("a", CA):said(" runs\n") -- the host and its services have two connections each
+    lab.await("a full server", function()
+      return sh:run(cluster.prefix .. " ./live status" .. CA).status == 255
+    end)
+    for _ = 1, 10 do -- the server's refusal races with the handshake
+      assert.matches("max_connections", sh:run(cluster.prefix .. " ./live status" .. CA).err)
+    end
+    cluster:boot("b", CA):said("waits for NATS")
   end)
 
   it("starts on an advertised server if the given one is at max_connections", function()
