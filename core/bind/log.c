@@ -557,12 +557,25 @@ static void release(lua_State *L, struct logs *l)
   state_charge(L, &l->charged, 0);
 }
 
+static int new_logs(lua_State *L);
+
+/* Returns whether a table is this module, which a call with a colon passes. */
+static int is_module(lua_State *L, int index)
+{
+  (void)lua_getfield(L, index, "new");
+  const int has_new = lua_tocfunction(L, -1) == new_logs;
+  lua_pop(L, 1);
+  return has_new;
+}
+
 /*** Makes empty logs in memory.
  * @treturn log */
 static int new_logs(lua_State *L)
 {
   if (lua_type(L, 1) == LUA_TSTRING)
     bind_refuse(L, "log.new", 1, "no name, since these logs are in memory (see log.open)");
+  if (lua_istable(L, 1) && !is_module(L, 1))
+    bind_refuse(L, "log.new", 1, "no options, since these logs are in memory (see log.open)");
   (void)push_logs(L, sizeof(struct logs));
   return 1;
 }

@@ -26,12 +26,20 @@ local flow = require "hearsay.flow"
 local intake = require "hearsay.internal.intake"
 local json = require "hearsay.json"
 local node = require "hearsay"
+local take_options = require "hearsay.take_options"
 
 local LAST_OFFSET = math.maxinteger - 1 -- so that each offset has a next one
 
 -- A reply may be as large as this many messages between nodes. Maelstrom's final poll reads all
 -- logs from the start, and counts the age of any message that the reply leaves out as lag.
 local POLL_MESSAGES = 8
+
+local FUNCTIONS = {
+  send = { "function" }, refresh = { "function" },
+  poll = { "function" }, poll_all = { "function" },
+  commit = { "function" }, commit_all = { "function" },
+  committed = { "function" }, committed_all = { "function" },
+}
 
 local kafka = {}
 
@@ -81,6 +89,7 @@ end
 function kafka.serve(script)
   expect.that("kafka.serve", type(script) == "table" and rawget(script, 1) == nil,
     "a table of functions", script)
+  take_options("kafka.serve", FUNCTIONS, script)
   local function given(name)
     return script[name] or error(("kafka.serve: the script has no function %s; it has %s"):format(
       name, table.concat(require("hearsay.sorted").keys(script), ", ")), 0)

@@ -160,6 +160,26 @@ local function new_cluster(command, options)
   return cluster, not cluster and why_c_module(command) or message
 end
 
+local OPTIONS = { nodes = true, args = true, seed = true, latency = true, latency_dist = true,
+  head_of_line = true, sync_time = true, batch_time = true, init = true, strict = true,
+  topology = true, max_line = true, disk = true, services = true }
+
+local function check_options(where, options)
+  expect.that(where, type(options) == "table", "options with names", options)
+  for name in pairs(options) do
+    if not OPTIONS[name] then
+      error(("%s: unknown option %s; known are %s"):format(where, name,
+        table.concat(sorted.keys(OPTIONS), ", ")), 3)
+    end
+  end
+  expect.that(where, not options.strict or options.strict == true,
+    "true or false for strict", options.strict)
+  local services = options.services
+  local has_none = not services or type(services) == "table" and next(services) == nil
+  expect.that(where, has_none or own_services.find(services)[1],
+    'a list of services, each from require("sim.workloads").service', services)
+end
+
 --- Loads a script into the nodes of a new cluster; no message is sent yet.
 -- @tparam string script its source, or its path: one line that ends with .lua. Only a node whose
 --   script has a path can be restarted
@@ -168,6 +188,7 @@ end
 -- @treturn[2] nil
 -- @treturn[2] string why the script does not load
 function testing.load(script, options)
+  check_options("testing.load", options)
   local path = script
   if not script:find("^[^\n]+%.lua$") then
     path = os.tmpname()
@@ -216,26 +237,6 @@ local function note_request(self, body)
   return body
 end
 
-local OPTIONS = { nodes = true, args = true, seed = true, latency = true, latency_dist = true,
-  head_of_line = true, sync_time = true, batch_time = true, init = true, strict = true,
-  topology = true, max_line = true, disk = true, services = true }
-
-local function check_options(options)
-  expect.that("testing.start", type(options) == "table", "options with names", options)
-  for name in pairs(options) do
-    if not OPTIONS[name] then
-      error(("testing.start: unknown option %s; known are %s"):format(name,
-        table.concat(sorted.keys(OPTIONS), ", ")), 3)
-    end
-  end
-  expect.that("testing.start", not options.strict or options.strict == true,
-    "true or false for strict", options.strict)
-  local services = options.services
-  local has_none = not services or type(services) == "table" and next(services) == nil
-  expect.that("testing.start", has_none or own_services.find(services)[1],
-    'a list of services, each from require("sim.workloads").service', services)
-end
-
 local function warn_of_unread(script, options)
   local why = script_files.why_unread(script, words_of(options.args), script_files.read)
   if why then
@@ -273,7 +274,7 @@ end
 --   and the messages that it has `received`, under the service's name
 function testing.start(script, options)
   options = options or {}
-  check_options(options)
+  check_options("testing.start", options)
   warn_of_unread(script, options)
   local nodes = options.nodes or 1
   expect.that("testing.start", tonumber(nodes) or expect.is_list(nodes),

@@ -46,6 +46,8 @@ describe("in a node, this raises at the script's line:", function()
     ['m("txn").run({}, {})'] = "expected a function",
     ['m("kv").lin:cas(1, 2, 3, { create = true })'] = "expected true or false",
     ['m("kafka").serve("mine")'] = "expected a table of functions",
+    ['m("kafka").serve({ refesh = print })'] = "kafka.serve: unknown option refesh",
+    ['m("log").new({ sync = true })'] = "log.new: expected no options",
     ['m("swim").start():all("Alive")'] = 'got "Alive"',
     ['m("swim").start():state({ "n1" })'] = "expected a node's id",
     ['m("scope").on_exit({})'] = "expected a function",
@@ -140,6 +142,7 @@ describe("hearsay.testing", function()
       function() testing.start(RELAY, { args = { window = {} } }) end,
       function() testing.start(RELAY, { latncy = 5 }) end,
       function() testing.start(RELAY, { services = { "mailer" } }) end,
+      function() testing.load(RELAY, { nodes = { "n0" }, sync_tme = 5 }) end,
     }) do
       assert.matches("^%S*shapes_spec.lua:%d+: %S+: [eu]", select(2, pcall(call)))
     end
