@@ -36,9 +36,11 @@ local parameters = node.parameters({
 assert(parameters.block >= 1 and parameters.block % 1 == 0, "block must be 1, 2, ..")
 
 local HEAD, EMPTY = "kafka head", { base = 0, records = json.array(), last = {} }
+local LOST = "lin-kv has lost records that this node has seen. Restore them, or restart all nodes"
 local store = kv.lin:with { deadline = 6, cap = 0.2 } -- retries for 6 s, at most 0.2 s apart
 local logs, copying = log.new(), tasks.lock() -- this node's copy; one task at a time extends it
 local known, next_block, copied_at = 0, 0, -math.huge -- its length, the block to read next, a time
+local name -- of the list that it copies: the id of the list's first batch
 
 local function slice(list, from, to) return json.array(table.move(list, from, to, 1, {})) end
 local function bytes(records) return records[1] and #json.encode(records) or 0 end
@@ -59,6 +61,17 @@ local function copy(base, records)
     end
     known = offset + 1
   end
+end
+
+-- Returns an error, and stops serving, if a head does not continue this node's copy: the store has
+-- lost its data. `length` is the length that the copy had before the head was read.
+local function check_head(head, length)
+  local is_lost = head.base + #head.records < length or name and head.name and head.name ~= name
+  node.set_serving(not is_lost, LOST)
+  if is_lost then
+    return errors.new("abort", LOST)
+  end
+  name = name or head.name
 end
 
 -- Copies the blocks that this node lacks, and then the head. After a failure, a later call goes on.
@@ -94,10 +107,13 @@ end
 
 -- Appends a batch. Returns the offsets of its records, or nil and an error.
 local function append_batch(batch)
-  local id = ids.counter() -- unique, also across restarts
+  local id, length = ids.counter(), known -- the id is unique, also across restarts
   local function has_batch(head) return head.last[node.id] and head.last[node.id].id == id end
   local head, err = store:ensure(HEAD, function(head) -- repeats: read, this function, cas
-    if has_batch(head) then
+    local lost = check_head(head, length)
+    if lost then
+      return nil, lost
+    elseif has_batch(head) then
       return nil -- an earlier cas has worked, and only its reply was lost
     elseif known >= head.base then
       copy(head.base, head.records) -- saves reading them from a block later
@@ -106,6 +122,7 @@ local function append_batch(batch)
     local must_empty = old > room() // 3 or old + old + added > room() -- see the header
     local new, problem = cut_blocks(head, must_empty and 1 or parameters.block)
     if new and old + added <= room() then -- false only with a record of over a third
+      new.name = new.name or id
       new.last[node.id] = { id = id, first = new.base + #new.records }
       table.move(batch, 1, #batch, #new.records + 1, new.records)
     end
@@ -116,6 +133,7 @@ local function append_batch(batch)
   elseif not has_batch(head) then
     return append_batch(batch) -- that cas has only emptied the head
   end
+  name = head.name
   copying:run(catch_up, head)
   local offsets = {}
   for i = 1, #batch do
@@ -140,8 +158,12 @@ kafka.serve {
   send = function(key, message) return append({ key, message }) end,
   commit_all = function(offsets) return append({ offsets }) end,
   refresh = function() -- before each poll and each list of committed offsets
+    local length = known
     local head = node.now() - copied_at >= parameters.refresh and store:read(HEAD, EMPTY)
-    if head then
+    local lost = head and check_head(head, length)
+    if lost then
+      error(lost)
+    elseif head then
       copying:run(catch_up, head)
     end
     if copied_at == -math.huge then -- a copy may lag, but this one was never complete

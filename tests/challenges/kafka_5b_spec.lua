@@ -127,6 +127,47 @@ describe("kafka_5b", function()
     assert.same({ 1 }, (kafka_lab.poll(nodes, "n0", "k")))
   end)
 
+  describe("if the store loses its data", function()
+    local nodes
+
+    local function set_head(head)
+      assert(nodes:ask("lin-kv", { type = "write", key = "kafka head", value = head }))
+      nodes:run(1)
+    end
+
+    local function assert_refuses(id)
+      for _, body in ipairs({ { type = "send", key = "k", msg = 9 },
+        { type = "poll", offsets = { k = 0 } } }) do
+        local reply, err = nodes:ask(id, body)
+        assert.is_nil(reply)
+        assert.matches("lin-kv has lost records", err.text, 1, true)
+      end
+    end
+
+    local saved
+    before_each(function()
+      nodes = testing.start(SCRIPT, { nodes = 2, strict = false }) -- a new list reuses offsets
+      kafka_lab.send(nodes, "n0", "k", { 1, 2 })
+      saved = assert(nodes:ask("lin-kv", { type = "read", key = "kafka head" })).value
+      set_head({ base = 0, records = require("hearsay.json").array(), last = {} })
+    end)
+
+    it("stops serving until the data is back", function()
+      assert_refuses("n0")
+      assert.matches("does not serve", nodes:log("n0"))
+      set_head(saved)
+      assert.same({ 2 }, kafka_lab.send(nodes, "n0", "k", { 3 }))
+      assert.matches("serves again", nodes:log("n0"))
+    end)
+
+    it("does not continue its copy with a new list that has grown longer", function()
+      kafka_lab.send(nodes, "n1", "k", { 5, 6, 7 })
+      assert_refuses("n0")
+      nodes:restart("n0")
+      assert.same({ 5, 6, 7 }, (kafka_lab.poll(nodes, "n0", "k")))
+    end)
+  end)
+
   it("appends messages that come together in one batch", function()
     local nodes = testing.start(SCRIPT, { nodes = 2 })
     nodes:journal()
