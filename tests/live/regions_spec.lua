@@ -60,6 +60,31 @@ describe("the regions of ./live", function()
     end)
   end
 
+  describe("with a graph file of another size", function()
+    local function cluster_with(name, links)
+      return machines.cluster(name, { program = ("%s %s/challenges/broadcast_3e.lua topology=%s")
+        :format(machines.NODE, sh.root, sh:write(name .. ".txt", links)) })
+    end
+
+    it("are not healthy if gossip cannot reach a node", function()
+      local cluster = cluster_with("small", "n0 n1\n")
+      boot_all(cluster, {})
+      assert.equal(1, await_status(cluster, "not healthy:.*gossip cannot reach all nodes").status)
+    end)
+
+    for name, links in pairs({ ids = "n0 n1\nn1 n2\nn2 n3\n", names = "a b\nb c\nc d\n" }) do
+      it("name the option of real nodes if it has too many " .. name, function()
+        local cluster = cluster_with(name, links)
+        local host = boot(cluster, "n0")
+        boot(cluster, "n1")
+        boot(cluster, "n2")
+        local log = host:said("did not answer init"):log()
+        assert.matches("(see --nodes of hearsay live node)", log, 1, true)
+        assert.not_matches("traceback", log)
+      end)
+    end
+  end)
+
   it("reach each node's graph, also after a restart while the others are down", function()
     local cluster = machines.cluster("all", { program = program })
     local hosts = boot_all(cluster, REGIONS)

@@ -14,6 +14,7 @@ local node = require "hearsay"
 ---@field hops? integer the number of hops across the graph
 ---@field centre? string the centre, if the graph is a star
 ---@field warning? string
+---@field why_parted? string names nodes that have no path between them, if there are any
 
 local graph = {}
 
@@ -130,7 +131,12 @@ end
 ---@param spread table
 ---@param wanted hearsay.internal.graph.Wanted
 local function take_own(spread, wanted)
-  take(spread, require("hearsay.gossip.own_graph").part(wanted, spread.set_hops ~= nil))
+  local part = require("hearsay.gossip.own_graph").part(wanted, spread.set_hops ~= nil)
+  take(spread, part)
+  -- A policy must bring each value to all nodes. A script's own graph may have parts on purpose.
+  if dispatch.is_live and part.why_parted and spread.values and not spread.sends_to_all then
+    require("hearsay.gossip.live_graph").report_parted(part.why_parted)
+  end
   wrap_handler(function(handler, msg)
     local before = spread.neighbours
     local reply, err = handler(msg)

@@ -91,15 +91,15 @@ local function build(wanted, needs_hops)
     wanted = files.find(wanted --[[@as string]], arg[0], files.read)
   end
   local live_graph = dispatch.is_live and require "hearsay.gossip.live_graph"
-  local built, warning = graphs.for_script(wanted, cluster.ids, { read = files.read, run = dofile,
-    regions = copies.of(dispatch.regions)
-      or live_graph and live_graph.missing_regions() or nil })
+  local built, warning, why_parted = graphs.for_script(wanted, cluster.ids, {
+    read = files.read, run = dofile,
+    regions = copies.of(dispatch.regions) or live_graph and live_graph.missing_regions() or nil })
   if live_graph then
     live_graph.report(built.neighbours)
   end
   local shape = needs_hops and graphs.shape(built.neighbours, cluster.ids, cluster.ids[1]) or {}
   return { neighbours = built.neighbours[node.id], warning = warning, hops = shape.hops,
-    centre = shape.centre }
+    centre = shape.centre, why_parted = why_parted }
 end
 
 -- Reports the graph that this node has built to the simulator, so that sim.diagnosis.graphs can
@@ -130,7 +130,9 @@ function own_graph.part(wanted, needs_hops)
     or "the topology " .. type(wanted)
   local part, why = require("hearsay.internal.failure").catch(build, wanted, needs_hops)
   if not part then
-    error(("%s: %s"):format(title, why), 0)
+    local text = ("%s: %s"):format(title, why)
+    -- An error of hearsay.errors has no traceback. The host logs it as the answer to init.
+    error(dispatch.is_live and require("hearsay.errors").new("crash", text) or text, 0)
   elseif part.warning then
     node.log("hearsay: warning %s: %s", title, part.warning)
   end

@@ -123,7 +123,8 @@ local function ids_for(file, ids)
     id_of[node.id] = by_name[node.name] or by_name[node.id]
     if not id_of[node.id] then
       require("hearsay.internal.graph_file.refuse")(node.place,
-        checks.unknown(node.name, ids):gsub("%%", "%%%%") .. " (see --node-count and --nodes)")
+        checks.unknown(node.name, ids):gsub("%%", "%%%%")
+        .. names.size_hint("--node-count and --nodes"))
     end
   end
   return id_of
@@ -202,18 +203,20 @@ end
 ---@param host hearsay.internal.graph.Host
 ---@return hearsay.internal.graph.Graph
 ---@return string? warning reports disconnected parts and one-way links
+---@return string? why_parted reports only the disconnected parts
 function graph.for_script(wanted, ids, host)
   local built = graph.resolve(wanted, ids, host)
   if graph.name_of(wanted) then
     return built
   end
   local both, one_way = checks.both_ways(built.neighbours, ids)
-  local warnings = { checks.why_parted(both, ids) }
+  local why_parted = checks.why_parted(both, ids)
+  local warnings = { why_parted }
   if one_way then
     table.insert(warnings, one_way .. "; they count in both directions")
   end
   built.neighbours = both
-  return built, warnings[1] and table.concat(warnings, "; ")
+  return built, warnings[1] and table.concat(warnings, "; "), why_parted
 end
 
 --- Returns the nodes that a file names, in natural order (n9 before n10). A Lua file that returns a

@@ -6,6 +6,17 @@ local sorted = require "hearsay.sorted"
 
 local names = {}
 
+-- The host loads this module before the script. In plain Lua there is no host.
+local dispatch = package.loaded["hearsay.dispatch"]
+
+--- Returns a hint that names the option for the cluster's size, which differs on real nodes.
+---@param in_simulator string the simulator's options
+---@return string
+function names.size_hint(in_simulator)
+  return (" (see %s)"):format(dispatch and dispatch.is_live and "--nodes of hearsay live node"
+    or in_simulator)
+end
+
 ---@param set table<string, true>
 ---@return string[] # the names in natural order, in which n9 comes before n10
 local function in_order(set)
@@ -94,8 +105,8 @@ function names.to_ids(list, ids)
     end
     mapped[name] = ids[i]
   end
-  failure.need(#list <= #ids, ("it names %d nodes, and the cluster has only %d (see --node-count)")
-    :format(#list, #ids))
+  failure.need(#list <= #ids, ("it names %d nodes, and the cluster has only %d")
+    :format(#list, #ids) .. names.size_hint("--node-count"))
   return list[1] and mapped or same
 end
 
