@@ -63,6 +63,30 @@ describe("an outbox", function()
     assert.same({ "b", "slow" }, after("n1", { type = "hold", kb = 0 }))
   end)
 
+  it("sends a snapshot if memory lacks for an entry", function()
+    nodes = limits_lab.start({ "--max-memory", "2500000" }, [[
+      local node = require "hearsay"
+      local state, ballast = {}, nil
+      local box = require("hearsay.outbox").start { name = "box",
+        receive = function(_, entries)
+          for _, entry in ipairs(entries) do state[entry.name] = true end
+        end,
+        snapshot = function() return { state.a and { name = "a" } } end }
+      node.on("add", function()
+        local entry = { name = "a", pad = {} }
+        ballast = ("x"):rep(100000)
+        for i = 1, 100 do entry.pad[i] = ballast end
+        state.a = true
+        box:add(entry)
+      end)
+      node.on("look", function() return { type = "look_ok", has = state.a or false } end)
+    ]], { nodes = 2, strict = false })
+    nodes:run(3)
+    assert.equal(13, select(2, nodes:ask("n0", { type = "add" })).code)
+    nodes:run(3)
+    assert.is_true(nodes:ask("n1", { type = "look" }).has)
+  end)
+
   it("does not repeat an entry after an error of the script", function()
     start()
     after("n0", { type = "add", name = "bad" })
