@@ -2,7 +2,7 @@
 -- The headline and the first rows of a failure name its cause.
 
 local bench = dofile("tests/helpers/bench.lua")
-local headline = require "sim.show.account.headline"
+local headlines = require "sim.show.account.headline"
 local shell = dofile("tests/helpers/shell.lua")
 local verdicts = require "sim.show.verdict"
 
@@ -125,7 +125,7 @@ describe("the cause of a failure is", function()
         return { type = "echo_ok", echo = msg.body.echo }
       end)]], "-w echo --node-count 2 --time-limit 15")
     assert.matches("^in a storm of messages, n1 stopped answering at",
-      headline.reservation(run, run.decision))
+      headlines.reservation(run, run.decision))
   end)
 
   it("the loss of messages, and no outage, if values come late under --loss", function()
