@@ -1,5 +1,6 @@
 --- The strategy that runs an adversary (sim.nemesis.adversary). It uses a few nodes, a short load
---- that makes damage visible, and a network without random latency.
+--- that makes damage visible, and a network without random latency. Servers get it only if they
+--- talk to each other.
 ---
 --- With an exact latency, only the adversary's faults reorder messages. So when the shrinker
 --- removes one fault, the other messages keep their times.
@@ -123,9 +124,6 @@ end
 ---@type sim.Strategy
 return {
   name = "adversary",
-  help = "[an adversary](#the-adversary) decides the fate of each message, on 3 to 5 "
-    .. "nodes",
-  needs = "for servers, traffic between them",
   weight = { cheap = 24, moderate = 22, costly = 2 },
   suits_challenge = true,
   faults = function(allowed)

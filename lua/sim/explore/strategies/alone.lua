@@ -1,5 +1,6 @@
 --- The strategy that runs a single node. Many programs fail only when they are alone, so this
---- strategy gets its first seed after larger clusters have been searched.
+--- strategy gets its first seed after larger clusters have been searched. Its faults are those of
+--- swarm. If a single node fails, the search prints the failure and goes on with larger clusters.
 
 local swarm = require "sim.explore.strategies.swarm"
 
@@ -7,9 +8,6 @@ local swarm = require "sim.explore.strategies.swarm"
 return {
   name = "one node alone",
   noun = "run on one node alone",
-  help = "the faults of swarm, on a single node. If that fails, the search prints the "
-    .. "failure and goes on with larger clusters",
-  needs = "any number of nodes",
   weight = { cheap = 2, moderate = 2, costly = 1 }, is_late = true,
   conflicts = swarm.conflicts, suits_challenge = true,
   faults = swarm.faults,

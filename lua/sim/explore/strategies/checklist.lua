@@ -33,7 +33,6 @@ end
 ---@type sim.Strategy
 return {
   name = checklist.NAME,
-  help = "[one fault affects one role](explore.md#the-checklist), and the load goes on",
   opening = function(plan) return #checklist.items(plan) end,
   weight = { cheap = 1, moderate = 1, costly = 1 },
   is_scheduled = true, suits_challenge = true,

@@ -1,5 +1,5 @@
 --- The strategy that makes operations on servers overlap. It injects no faults, since faults would
---- only keep operations apart.
+--- only keep operations apart. For transactions, every other seed has the load `write-skew`.
 
 local lists = require "sim.base.lists"
 local loads = require "sim.explore.loads"
@@ -46,9 +46,6 @@ end
 ---@type sim.Strategy
 return {
   name = "dense load",
-  help = "ten clients send 200 to 300 operations a second on a few keys, without faults. For "
-    .. "transactions, every other seed has the load `write-skew`",
-  needs = "servers",
   weight = { costly = 4 },
   is_scheduled = true,
   faults = function() return {} end,

@@ -1,4 +1,6 @@
---- The strategy that injects a sequence of disk faults under a steady load.
+--- The strategy that injects a sequence of disk faults under a steady load. Every second seed uses
+--- only the faults that --also names. The nodes must use a disk, and a script gets these runs only
+--- with --also.
 
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
@@ -36,9 +38,6 @@ end
 ---@type sim.Strategy
 return {
   name = "disk faults",
-  help = "six [disk faults](faults.md#disks-that-fail) in a row. Every second seed uses only "
-    .. "those that `--also` names",
-  needs = "a disk; for scripts, `--also`",
   weight = { cheap = 12, moderate = 8, costly = 4 },
   is_scheduled = true,
   min_seconds = function() return GAP + 1 end,

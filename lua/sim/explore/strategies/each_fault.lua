@@ -1,5 +1,6 @@
 --- The strategy that tries every fault early. Random choice alone would leave some faults out of a
---- short search.
+--- short search. It first tries each fault that --also names alone, and then groups of the faults
+--- that are not on the checklist.
 
 local checklist = require "sim.explore.checklist"
 local lists = require "sim.base.lists"
@@ -35,8 +36,6 @@ end
 return {
   name = "each fault",
   noun = "run for each fault",
-  help = "each fault that `--also` names is tried alone. Then the faults that are not on the "
-    .. "checklist are tried, four in each run",
   opening = function(plan) return #groups_of(plan) end,
   weight = {},
   is_scheduled = true, suits_challenge = true,

@@ -58,8 +58,6 @@ end
 return {
   name = "each node in turn",
   noun = "faults at each node in turn",
-  help = "one kind of fault affects one node after the other, for up to 6 s",
-  needs = "[roles](server-files.md#roles)",
   weight = { costly = 12 },
   is_scheduled = true,
   min_seconds = function() return GAP + LENGTHS[1] end,

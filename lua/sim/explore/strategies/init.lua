@@ -24,8 +24,6 @@
 ---@field name string
 ---@field noun string? a phrase for the screen's "Not tried:" list, such as "run on one node alone";
 ---   by default the name
----@field help string what happens in the strategy's runs, for the manual
----@field needs string? what the strategy requires of a program, for the manual
 ---@field opening? fun(plan: sim.Plan, enabled: sim.Strategy[]): integer how many seeds the strategy
 ---   gets at the start of a search; `enabled` lists all strategies that the search uses
 ---@field is_promising? fun(plan: sim.Plan, index: integer): boolean whether the strategy's run

@@ -1,6 +1,6 @@
 --- The strategy with the hardest partition that Maelstrom can make: its longest partition, just
 --- before the final reads. No later request repairs a loss, and retry back-offs have had time to
---- grow.
+--- grow. It suits Maelstrom's workloads whose nodes must catch up, and is not used for servers.
 
 local lists = require "sim.base.lists"
 local mixes = require "sim.explore.mixes"
@@ -12,8 +12,6 @@ local RATE = 10 -- operations a second
 ---@type sim.Strategy
 return {
   name = "last partition", noun = "partition of 20 s at the end of the load",
-  help = "a partition of 20 s ends with the load",
-  needs = "a workload of Maelstrom whose nodes must catch up; not for servers",
   weight = {}, borrows = { first = 0, step = 2, count = #NODES },
   is_scheduled = true, suits_challenge = true, conflicts = { "time-limit" },
   faults = function(allowed)

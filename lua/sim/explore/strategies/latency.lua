@@ -1,6 +1,7 @@
 --- The strategy that adds latency to a challenge that has none. Without latency, each request
 --- finishes before the next begins, which hides races. A wrong result in these runs gets only the
---- mark "!", since the challenge itself would not show it.
+--- mark "!", since the challenge itself would not show it. A slow result passes. The runs are
+--- otherwise those of swarm, and servers do not get them.
 
 local swarm = require "sim.explore.strategies.swarm"
 
@@ -10,9 +11,6 @@ local BUSY_RATE, BUSY_SECONDS = 100, 3
 ---@type sim.Strategy
 return {
   name = "added latency",
-  help = "as swarm, with a latency of 5 to 50 ms. A wrong result gets `!`, and a slow one "
-    .. "passes",
-  needs = "a challenge without latency; not for servers",
   weight = {}, borrows = { first = 1, step = 8 },
   conflicts = swarm.conflicts, suits_challenge = true, overrides = "latency",
   faults = swarm.faults,

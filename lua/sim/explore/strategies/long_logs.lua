@@ -13,8 +13,6 @@ local RATE, SECONDS = 200, 4 -- half of the operations are sends
 return {
   name = "long log",
   noun = ("log of %d messages"):format(MESSAGES),
-  help = ("one key gets %d messages, without faults"):format(MESSAGES),
-  needs = "the workload `kafka`",
   weight = {}, borrows = { first = 3, step = 64 },
   is_scheduled = true, suits_challenge = true,
   conflicts = { "time-limit", "rate", "key-count", "max-writes-per-key" },

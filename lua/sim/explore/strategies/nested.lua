@@ -28,9 +28,6 @@ end
 ---@type sim.Strategy
 return {
   name = "nested faults",
-  help = "[a role restarts](#a-fault-inside-a-fault) while one that it talks to is down, paused or "
-    .. "cut off",
-  needs = "several roles",
   opening = function(plan) return #fitting(plan, nested.required(plan)) end,
   weight = { costly = 4 }, is_late = true,
   is_scheduled = true,

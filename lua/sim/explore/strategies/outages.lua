@@ -1,5 +1,6 @@
 --- The strategy with long outages, for workloads whose nodes act on time-outs of several seconds.
---- The usual faults end before a failure detector notices them.
+--- The usual faults end before a failure detector notices them. A workload asks for this strategy,
+--- as `membership` does.
 
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
@@ -37,8 +38,6 @@ end
 ---@type sim.Strategy
 return {
   name = "long outages",
-  help = "one or two faults of up to 20 s, on up to 7 nodes",
-  needs = "a workload that asks for it, such as `membership`",
   weight = { cheap = 32, moderate = 32, costly = 8 },
   is_scheduled = true,
   min_seconds = function() return LATEST + 1 end,

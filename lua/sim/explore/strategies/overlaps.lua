@@ -65,8 +65,6 @@ end
 ---@type sim.Strategy
 return {
   name = "overlapping faults",
-  help = "three faults overlap. The seeds go through all pairs of faults, on three nodes and on "
-    .. "five",
   weight = { cheap = 8, moderate = 8, costly = 1 },
   conflicts = { "nemesis", "adversary" },
   faults = mixes.faults,

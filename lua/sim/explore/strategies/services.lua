@@ -1,5 +1,6 @@
 --- The strategy that disturbs the calls to a workload's declared services.
---- sim.explore.checklist.services builds its runs.
+--- sim.explore.checklist.services builds its runs. Each service loses requests, loses replies,
+--- answers late, and becomes unreachable.
 
 local lists = require "sim.base.lists"
 local randoms = require "hearsay.random"
@@ -8,9 +9,6 @@ local services = require "sim.explore.checklist.services"
 ---@type sim.Strategy
 return {
   name = "services", noun = "faults of the declared services",
-  help = "each [declared service](outside.md#a-search) loses requests, loses replies, answers "
-    .. "late, and is unreachable",
-  needs = "a declared service",
   opening = function(plan) return #services.first_items(plan) end,
   weight = { cheap = 16, moderate = 16 },
   is_scheduled = true,

@@ -1,6 +1,7 @@
 --- The strategy that tests slow timers, such as a cleanup that runs after 5 minutes. It sends
 --- requests while each timer fires: first without faults, and then during a long outage of each
---- role. sim.explore.checklist.slow builds those runs.
+--- role. sim.explore.checklist.slow builds those runs. They need virtual time. A script also gets
+--- an outage that is long enough for hundreds of retries.
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
@@ -39,10 +40,6 @@ end
 ---@type sim.Strategy
 return {
   name = "slow timers", noun = "run around slow timers",
-  help = "requests arrive while [each slow timer](#slow-timers) fires, first without faults and "
-    .. "then during an outage of each role. A script also gets an outage that is long enough "
-    .. "for hundreds of retries",
-  needs = "virtual time",
   opening = function(plan) return #runs_of(plan) end,
   weight = {}, is_extra = true, may_be_late = true,
   is_scheduled = true, conflicts = slow.NEEDS_FREE,

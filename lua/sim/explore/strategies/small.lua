@@ -13,7 +13,6 @@ local SEEDS = { cheap = 24, moderate = 3, costly = 0 }
 ---@type sim.Strategy
 return {
   name = "small runs",
-  help = "a short load on 2 to 5 nodes, with Maelstrom's network and its partitions",
   -- Subtract the first seeds of `slow timers` and `services`, and for a script those of
   -- `variations`, so that they do not delay the rest of the search.
   opening = function(plan, enabled)

@@ -54,9 +54,6 @@ end
 ---@type sim.Strategy
 return {
   name = "stale leader",
-  help = "four times, [the leader](faults.md#faults-at-the-leader) is paused or its disk is stuck "
-    .. "until the others have replaced it. After a pause its links come back one by one",
-  needs = "a leader",
   weight = { cheap = 2, moderate = 2, costly = 8 },
   is_scheduled = true,
   min_seconds = function(traits) return FIRST + 2 * failover_of(traits) + GAP end,

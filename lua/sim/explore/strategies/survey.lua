@@ -7,8 +7,6 @@ local plans = require "sim.explore.plan"
 ---@type sim.Strategy
 return {
   name = "survey",
-  help = "the first seed repeats the [calibration run](explore.md#calibration) that failed",
-  needs = "a failed calibration run",
   opening = function() return 1 end,
   weight = {},
   suits_challenge = true, opens_any_search = true,

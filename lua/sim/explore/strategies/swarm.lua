@@ -1,5 +1,6 @@
---- The swarm strategy gives each seed a few random kinds of faults. It works with every program,
---- and with every option except --adversary.
+--- The swarm strategy gives each seed a few random kinds of faults. Most of them are set off by
+--- unusual messages (sim.nemesis.ambush). It works with every program, and with every option except
+--- --adversary.
 
 local mixes = require "sim.explore.mixes"
 local randoms = require "hearsay.random"
@@ -9,8 +10,6 @@ local MAELSTROM_SHARE = 0.06 -- the share of these seeds that use only Maelstrom
 ---@type sim.Strategy
 return {
   name = "swarm",
-  help = "a few kinds of faults, mostly [set off by unusual messages]"
-    .. "(faults.md#faults-that-messages-set-off), on 2 to 7 nodes",
   weight = { cheap = 12, moderate = 12, costly = 2 },
   conflicts = { "adversary" }, suits_challenge = true,
   faults = mixes.faults,

@@ -1,7 +1,7 @@
 --- The strategy that varies the target, timing, length and load of the common faults, for example
 --- killing a node while it starts. The variations that a ✔ requires run first, and their results
 --- appear in the checklist table. Later seeds cover every pair of values, such as "kill" with
---- "idle".
+--- "idle". The strategy needs virtual time.
 
 local lists = require "sim.base.lists"
 local variations = require "sim.explore.checklist.variations"
@@ -35,8 +35,6 @@ end
 ---@type sim.Strategy
 return {
   name = "variations",
-  help = "[the checklist](#variations) with other targets, moments, lengths and loads",
-  needs = "virtual time",
   opening = function(plan) return #first_items(plan) end,
   weight = { moderate = 4, costly = 6 }, is_late = true,
   is_scheduled = true, suits_challenge = true,

@@ -1,6 +1,6 @@
 --- Lists the recovery checks in the order in which they run, after all faults have ended. Each
---- entry says which runs get the check, what it demands, and how long it may take. `make docs`
---- copies the names and demands into lua/sim/explore/README.md.
+--- entry says which runs get the check, and how long it may take. The comment above it says what
+--- the check demands.
 
 local culprits = require "sim.run.recovery.culprits"
 local extension = require "sim.base.extension"
@@ -17,7 +17,6 @@ local timeline = require "sim.record.timeline"
 ---@class sim.Check
 ---@field name string
 ---@field phase sim.CheckPhase
----@field demand string
 ---@field applies fun(run: sim.Driver): any
 ---@field reviews string? if set, the check runs only after a problem with this code; other checks
 ---   run only while there is no problem
@@ -61,13 +60,13 @@ end
 
 ---@type sim.Check[]
 return {
+  -- A node that refuses work after an error of its disk survives a restart.
   { name = "failed disks", phase = "history",
-    demand = "a node that refuses work after an error of its disk survives a restart",
     applies = function(run) return run.cluster.disks end,
     steps = require "sim.run.recovery.failed_disks" },
 
+  -- Each kind of operation of a user's workload succeeds once.
   { name = "more load", phase = "history",
-    demand = "each kind of operation of your own workload succeeds once",
     applies = function(run)
       local opts = run.opts
       return opts.recovery and opts.rate > 0 and not opts.load and opts.engine.is_virtual
@@ -76,83 +75,83 @@ return {
     end,
     steps = require "sim.run.recovery.more_load" },
 
+  -- With --read-back, every change can be read.
   { name = "last changes", phase = "history",
-    demand = "with `--read-back`, every change can be read",
     applies = function(run) return run.opts.read_back and not run.opts.load end,
     seconds = function(run) return not (had_faults(run) and may_read_again(run)) and 0 or nil end,
     pause = 1, steps = require "sim.run.recovery.last_changes" },
 
+  -- The final reads lack no value. They repeat, unless Maelstrom could make the run.
   { name = "final operations", phase = "history",
-    demand = "the final reads lack no value. They repeat, unless Maelstrom could make the run",
     applies = function(run) return run.rules.final end,
     seconds = function(run) return not may_read_again(run) and 0 or nil end,
     pause = 1, steps = require "sim.run.recovery.final_operations" },
 
+  -- With --converge, all nodes have the same data.
   { name = "converge", phase = "probes",
-    demand = "with `--converge`, all nodes have the same data",
     applies = function(run) return run.opts.converge end,
     seconds = function(run) return not run.opts.engine.is_virtual and 5 or nil end,
     steps = require "sim.run.recovery.converge" },
 
+  -- Values that are still missing get their time before any probe writes.
   { name = "late values", phase = "probes",
-    demand = "values that are still missing get their time before any probe writes",
     applies = function(run) return run.opts.recovery and not run.is_control end,
     steps = require "sim.run.settling.late_values" },
 
+  -- Each node answers each kind of operation.
   { name = "serves", phase = "probes",
-    demand = "each node answers each kind of operation",
     applies = recovery,
     seconds = recovery, steps = require "sim.run.recovery.serves" },
 
+  -- A new change becomes visible at the node that accepted it.
   { name = "shows changes", phase = "probes",
-    demand = "a new change becomes visible at the node that accepted it",
     applies = function(run)
       return run.serving and run.rules.new_work and (run.faults[1] or run.is_control)
     end,
     seconds = recovery, steps = require "sim.run.recovery.shows_changes" },
 
+  -- No server keeps exiting.
   { name = "steady", phase = "probes",
-    demand = "no server keeps exiting",
     applies = function(run) -- without a fault, an exit with an error is a finding already
       return run.cluster.servers and (had_faults(run) or (culprits.recent_exit(run) or {}).is_clean)
     end,
     pause = culprits.STEADY, steps = require "sim.run.recovery.steady" },
 
+  -- Requests succeed as often and as fast as in the same run without faults.
   { name = "as control", phase = "probes",
-    demand = "requests succeed as often and as fast as in the same run without faults",
     applies = function(run)
       return run.serving and run.control and had_faults(run)
         and not lists.find(run.opts.nodes, function(id) return not run.world:is_running(id) end)
     end,
     seconds = recovery, pause = 2, steps = require "sim.run.recovery.as_control" },
 
+  -- Without faults, late requests succeed as often as early ones.
   { name = "decay", phase = "probes",
-    demand = "without faults, late requests succeed as often as early ones",
     applies = function(run)
       return run.serving and run.control and (run.control_share or timeline.is_fault_free(run))
     end,
     steps = require "sim.run.recovery.decay" },
 
+  -- After a long outage, each node still serves once its timers have fired.
   { name = "keeps serving", phase = "probes",
-    demand = "after a long outage, each node still serves once its timers have fired",
     applies = function(run)
       return run.serving and run.opts.engine.is_virtual and not run.is_control
         and (run.opts.outlast_timers or had_one_long_outage(run))
     end,
     seconds = recovery, steps = require "sim.run.recovery.keeps_serving" },
 
+  -- The servers' answers to probes pass the workload's checker.
   { name = "last reads", phase = "probes",
-    demand = "the servers' answers to probes pass the workload's checker",
     applies = function(run) return run.probes and run.serving end,
     pause = 4, steps = require "sim.run.recovery.last_reads" },
 
+  -- A fault is blamed for a stuck node only if the run without faults has none.
   { name = "stuck", phase = "probes", reviews = "stuck",
-    demand = "a fault is blamed for a stuck node only if the run without faults has none",
     applies = function(run) return run.control end,
     steps = require "sim.run.recovery.stuck" },
 
+  -- A kind of operation that always failed in a short load succeeds somewhere.
   { name = "second chance", phase = "judged",
-    demand = "a kind of operation that always failed in a short load succeeds somewhere",
     applies = function(run) -- with --recovery, the probes have already retried each kind
       return not (run.opts.recovery and readiness.has_majority(run))
     end,
