@@ -1,6 +1,11 @@
 --- Writes a comparison as CSV (RFC 4180, with line feeds). It has a row for each line of the table
 --- on the screen, so for each choice under each condition. A figure's heading is its name in
 --- --limits. The columns of the check under partitions have the prefix `fault_`.
+---
+--- A figure's own column has its worst value, and `NAME.mean` and `NAME.ci95` have its statistics
+--- over the seeds. `topology` is the graph that the values travelled along without faults, and
+--- `spread.graph` is the graph in this line's runs. `verdict` is that of `test`, so a line that
+--- loses values is INVALID even if a limit such as reached=99% lets it win.
 
 local escape = require "sim.base.escape"
 local figures = require "sim.compare.figures"

@@ -3,6 +3,12 @@
 --- `figures` has each figure under its name in --limits. `--merge` reads the older keys beside it,
 --- such as `msgs_per_op`, which every release has written. Under faults, a key has the prefix
 --- `fault_`.
+---
+--- The other keys are the fields of sim.compare.Row and sim.compare.Side (rows.lua), with these
+--- differences. `topology` is the graph that the values travelled along, and `given_topology` is
+--- the option. `cost` names the figure that ranks the rows. `by_seed` has `seeds`, and for each
+--- figure a list in their order. In `figures`, `reached` is the lower of `reached-fraction` and
+--- `shown-fraction`, but under `stats` and `spread` it is `reached-fraction` alone.
 
 local failure = require "sim.base.failure"
 local figures = require "sim.compare.figures"

@@ -16,7 +16,13 @@ local sorted = require "hearsay.sorted"
 --- "cheapest" is the winner of a condition. If no choice is clearly ahead, the leading choices are
 --- "tied" if they have the same figures, and otherwise "close". "within" meets the limits, "missed"
 --- does not, and "failed" has a failure or a warning.
----@alias sim.compare.Standing "cheapest"|"tied"|"close"|"within"|"missed"|"failed"
+---@alias sim.compare.Standing
+---| "cheapest" # the choice wins under its condition
+---| "tied" # it is tied for the cheapest
+---| "close" # it is among the leaders, which are too close to tell apart
+---| "within" # it is good enough, but another choice is cheaper
+---| "missed" # it misses a limit
+---| "failed" # its verdict keeps it from winning
 
 ---@class sim.compare.Line one choice under one condition
 ---@field row sim.compare.Row

@@ -1,5 +1,16 @@
 --- Computes statistics for each group of nodes in a --mix cluster, such as its share of successful
---- operations. The page store/README.md describes them.
+--- operations. An entry of `groups` in results.json has these keys:
+---
+---   name, nodes        what the group runs, and its node ids
+---   number             the place of the group's --mix option; 0 for the remaining nodes
+---   ok-fraction        the share of the operations at its nodes that succeeded. Planned restarts
+---                      of clients do not count
+---   answer-ms          the mean duration of the operations that succeeded
+---   messages-sent, ..  the messages and bytes that an average node of the group exchanged with
+---                      nodes and services; see LOADS
+---   reached-fraction   for broadcast and g-set, the share of its nodes that got a value
+---   mean-ms            the mean time until they got it
+---   measures           the metrics that its nodes recorded; see measures.lua
 
 local histories = require "sim.record.history"
 local json = require "hearsay.json"

@@ -1,5 +1,7 @@
 --- Collects the measures of a run: named numbers that come from its nodes, from its workload's
---- census or from its checker. The page store/README.md describes them.
+--- census or from its checker. In results.json, each is a sim.Measure over all nodes and the whole
+--- run, including --warm-up. The quantiles of a long series come from a sample. A name that is
+--- taken becomes "NAME (census)" or "NAME (checker)".
 
 local format = require "sim.base.format"
 local gauges = require "sim.base.gauges"

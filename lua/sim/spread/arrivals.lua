@@ -28,8 +28,15 @@ local ALL_SUBSETS = 4 -- up to this many fields, every combination is tried
 ---@field teachers integer the bit mask of the fields that first brought the value to some node
 
 --- Why the values of a run could not be traced. The manual explains each reason.
----@alias sim.spread.Untraced "values-not-found"|"reads-disagree"|"too-few-reads"|"through-services"
----| "unclear-values"|"too-many-fields"|"unreadable-message"|"out-of-memory"
+---@alias sim.spread.Untraced
+---| "values-not-found" # no message between nodes has the values as plain numbers
+---| "reads-disagree" # reads show more or fewer values than the numbers in the messages explain
+---| "too-few-reads" # the reads cannot tell whether a message carries values or announces them
+---| "through-services" # the nodes talk only to services
+---| "unclear-values" # the clients' values are not distinct integers from 0
+---| "too-many-fields" # too many fields look like values at one time
+---| "unreadable-message" # the simulator could not scan a message
+---| "out-of-memory" # the simulator had no memory for the trace
 
 ---@class sim.spread.Field a place in the messages of one type, which may hold values
 ---@field bit integer its bit in a mask of fields

@@ -1,5 +1,19 @@
 --- Divides the time that a value took to reach its last node into three parts: the time in the
 --- network, the time waiting in nodes, and the time in nodes after messages were dropped.
+---
+--- In `time-breakdown`, the typical value is the median of `all-ms`, and the slowest value is its
+--- maximum. Each has these keys:
+---
+---   value, origin, last-node  the value, the node that got it from a client, and the last node
+---                             that it reached
+---   hops                      the messages on the path from the origin to the last node
+---   total-ms                  the time along that path, which is the sum of the next three keys
+---   network-ms                the travel time, including queues for bandwidth and delays by faults
+---   waiting-ms                the time in the path's nodes, or waiting for a paused node
+---   dropped-ms                the time in a node after a drop that can have held the value up; see
+---                             core/sim/observers/stalls.h
+---   missed-nodes              how many nodes that were up never got the value
+---   waits                     the parts of `waiting-ms`, in the order of the path; see waits.lua
 
 local json = require "hearsay.json"
 local waits = require "sim.spread.waits"

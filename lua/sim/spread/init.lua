@@ -1,5 +1,40 @@
 --- Measures how values really spread in a run: how long they took to reach every node, and how many
---- messages that cost. The page store/README.md defines the figures.
+--- messages that cost. The figures are the key `spread` of results.json:
+--
+--   half-ms, p99-ms, all-ms  the time from when a node got a value from its client until half, 99%
+--                            and all of the nodes had it
+--   mean-ms                  the mean time until each other node had a value
+--   hops                     the most hops that a value took to a node
+--   redundancy               the copies that nodes received, divided by those that they needed. The
+--                            RMR of the Plumtree paper is this figure minus 1
+--   redundancy-by-value      the same for single values
+--   reached-fraction         the share of the nodes that got a value
+--   incomplete-count         the number of values that missed some node
+--   shown-fraction           the share of the values that a final read shows, on average
+--   value-count              the number of values that reached a first node
+--   messages-per-value       the messages that nodes sent to nodes and services, for each value
+--   bytes-per-value          the bytes of those messages: their JSON lines, plus --payload
+--   node-messages            the messages sent plus received at the `busiest` node, whose id is in
+--                            `node`, and at the `median` node
+--   node-bytes               the same in bytes
+--   round-trip-ms            twice the mean time that a message between nodes was in the network
+--   time-breakdown           where the `typical` value and the `slowest` one spent their time; see
+--                            delays.lua
+--   message-types            what each type of message brought; see message_types.lua
+--   untraced                 why the values could not be traced; see arrivals.lua. The times, the
+--                            hops, the redundancy and `time-breakdown` are then absent
+--   graph                    the `name` of the graph that the run used, and its number of `links`.
+--                            `is-given` says that the messages followed --topology, and
+--                            `leaves-chosen` that many of them left the script's own graph
+--   chosen-graph             the name or file of the graph that the script chose, or "own graph"
+--                            for a table or a function
+--   policy                   the gossip policy in force; see sim.graph.Policy in
+--                            ../graph/declared.lua
+--
+-- `half-ms`, `p99-ms`, `all-ms`, `hops` and `redundancy-by-value` are quantiles over the values,
+-- with the keys of Maelstrom's `stable-latencies`. A quantile is left out if its value never got
+-- that far. A node does not count for a value if it was down at some time before the value reached
+-- it.
 -- @module sim.spread
 
 local arrivals = require "sim.spread.arrivals"

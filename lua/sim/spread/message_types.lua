@@ -1,5 +1,27 @@
 --- Reports the messages between servers by type, and how many of each type brought new values or
 --- duplicates. The core counts them during the run (core/sim/observers/message_types.h).
+---
+--- An entry of `message-types` in results.json has these keys:
+---
+---   type               the type of the body. Types after the first hundred share one entry without
+---                      this key
+---   route              "nodes" between two nodes, "service" to or from a service, or "self"
+---   sent               the messages of the whole run, even if messages.jsonl is cut short
+---   undelivered        those that were dropped, or were still on their way at the end
+---   new                those that brought a value that their receiver lacked
+---   resent             those with only values that the sender had already delivered to this
+---                      receiver. A retry whose first attempt was dropped does not count
+---   sent-back          those that returned values to the node that they came from
+---   duplicate          those with no new value, and some that came from another node
+---   without-values     those with no values
+---   resent-after-ms    the shortest time between sending a value and sending it again, on the link
+---                      that first brought it to a node
+---   is-reply           true if all delivered messages had an `in_reply_to`
+---   may-repeat-values  true if a message without values had a number that may be a value, as an
+---                      acknowledgement that names its value does
+---
+--- The counts from `undelivered` to `without-values` add up to `sent`. Those from `new` on exist
+--- only for the route "nodes", and only if the values were traced.
 
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"

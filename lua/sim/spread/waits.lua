@@ -6,17 +6,19 @@ local waits = {}
 ---@alias sim.spread.Ending "message"|"periodic-timer"|"timer"|"sleep"|"reply"|"rpc-timeout"
 ---| "condition-timeout"|"pause"
 
----@class sim.spread.Wait an entry of `waits` in results.json; store/README.md defines its keys
----@field node string
----@field ms number
----@field ended-by sim.spread.Ending?
----@field type string?
----@field line integer?
----@field file string?
----@field set-ms number?
----@field earlier-ms number?
----@field in-a-row boolean?
----@field count integer?
+---@class sim.spread.Wait an entry of `waits` in results.json
+---@field node string the node in which the value waited
+---@field ms number the duration of the wait
+---@field ended-by sim.spread.Ending? absent after a dropped message, or if no wake was recorded
+---@field type string? the type of the message that ended the wait
+---@field line integer? where the script set the timer or began to wait; absent for the library
+---@field file string? the module that has that line; absent for the script itself
+---@field set-ms number? the period, the delay or the time-out that was given at that line
+---@field earlier-ms number? the part of `ms` that passed before the timer was set, or before the
+---   waits at that line began
+---@field in-a-row boolean? true if the value sat through several waits at that line
+---@field count integer? the number of those waits; absent if they began before the value came, or
+---   if they span two rounds of a loop
 
 --- Describes the stay of a value in the node that passed it on.
 ---@param node string the node's id
