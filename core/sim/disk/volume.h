@@ -14,7 +14,25 @@
  * - A file takes a block for each page that was written or reserved. A hole takes none.
  *
  * crash.h has what a power failure leaves, and tests/sim/reference/ext4 compares all this with
- * ext4. A `mark` is a value of a counter of changes. It stands for all changes up to that one. */
+ * ext4. A `mark` is a value of a counter of changes. It stands for all changes up to that one.
+ *
+ * The simulated disk differs from ext4 in these ways:
+ *
+ * - A file that replaces another is not written early, as ext4's auto_da_alloc would do, and a new
+ *   timestamp makes no name durable. So the model is harsher.
+ * - Reads, renames and creations of files never fail.
+ * - On a full disk, a write stops at the first page that does not fit, while a recent kernel may
+ *   refuse several pages together. A write to a mapped hole works, where Linux sends SIGBUS.
+ * - statfs shows the same free space whenever the disk is not full.
+ * - After a failed sync, an evicted new block reads as zeros. A recent kernel gives EIO until the
+ *   disk is mounted again. A kill evicts pages, and so does POSIX_FADV_DONTNEED, but a program that
+ *   exits by itself finds them still there.
+ * - Writes to a file without a name (O_TMPFILE) are durable once the file gets one.
+ * - msync reports a failure only while the fault lasts, or if no other call has reported it.
+ * - A script's append may be torn at any byte, and a full disk refuses it whole. Damage never cuts
+ *   a script's file to nothing, since an empty log opens as a new one.
+ *
+ * WebAssembly has simpler rules, which lua/sim/engines/wasm/unsynced.js lists. */
 #ifndef HEARSAY_SIM_DISK_VOLUME_H
 #define HEARSAY_SIM_DISK_VOLUME_H
 

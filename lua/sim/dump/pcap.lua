@@ -1,6 +1,10 @@
 --- Writes the segments of real servers as IPv4 packets, in the format pcapng
 --- (draft-ietf-opsawg-pcapng). A packet has the time at which it was sent, by the nodes' wall
 --- clock.
+---
+--- The i-th node is 127.1.0.i, and clients are in 127.2.0.0/16. Windows are constant, and TCP and
+--- UDP have no checksums. The packets end where the journal is full, and traffic within one node is
+--- missing.
 
 local epoch = require "sim.base.epoch"
 local format = require "sim.base.format"

@@ -1,5 +1,6 @@
 /* watches.h - the events of inotify. The kernel does not know the names of the node's files, so we
  * make the events. Only the node's own calls cause any, and a watch follows a path, not its hard links.
+ * IN_ACCESS and IN_CLOSE come only for files that the node has written, and pread causes no event.
  *
  * The program's descriptor is a pipe with a copy of the first events, for poll and FIONREAD. */
 #ifndef HEARSAY_SIM_SUPERVISOR_FILES_WATCHES_H

@@ -2,7 +2,17 @@
  *
  * The program never gets a real network socket (pair.h). What it sends travels as messages of the
  * simulator (segment.h). This code acts as the node's kernel, so it keeps running while the program
- * is paused, and after the program was killed. */
+ * is paused, and after the program was killed.
+ *
+ * It differs from Linux in these ways, without a warning:
+ *
+ * - TCP has no congestion control, no Nagle's algorithm and no TIME_WAIT. Bytes that arrive after
+ *   shutdown(SHUT_RD) are dropped.
+ * - TCP buffers about 450 KiB at each end. SO_SNDBUF and SO_RCVBUF can lower that to 64 KiB, and
+ *   cannot raise it.
+ * - poll shows no POLLHUP on a socket that is not connected yet, and shows POLLIN in place of
+ *   POLLERR after a refused datagram.
+ * - /proc/net has only tcp and udp, which is enough for ss. */
 #ifndef HEARSAY_SIM_SUPERVISOR_NET_NET_H
 #define HEARSAY_SIM_SUPERVISOR_NET_NET_H
 

@@ -2,7 +2,31 @@
  *
  * The node is an unchanged Linux program under ptrace. A seccomp filter stops it at each system
  * call that could block, or tell it the time, random bits or the state of this machine. Only one of
- * its threads runs at a time, and the seed chooses which. All times are virtual, in ns. */
+ * its threads runs at a time, and the seed chooses which. All times are virtual, in ns.
+ *
+ * The supervisor's folders are layers, from the bottom up:
+ *
+ *   tracee/     the node's state, and a stopped thread's memory and registers. All that depends on
+ *               the processor is behind processor.h
+ *   scheduler/  threads and processes, what they wait for, and which one runs next
+ *   calls/      system calls that wait, signal or ask: futexes, polls, sleeps, timers, processes
+ *   requests/   typed requests, into which all ways to read, write or copy are decoded
+ *   files/      system calls that read and write, and the node's own files
+ *   net/        a server's TCP and UDP; start at net.h
+ *   dispatch/   decodes a call on a descriptor once, and passes it to files/ or net/
+ *   main/       the table of calls, the loop that runs threads, and the simulator's turns
+ *
+ * A refused call fails, and the run gets a warning with its name. An absent call fails as on a
+ * kernel that was built without it. These differences from Linux give no warning, nor do those that
+ * net/net.h and files/watches.h list:
+ *
+ * - Only calls and spins take processor time, so its clocks and timers ignore computing.
+ * - fstat shows the kernel's inode number for a memfd. That number differs from run to run, so a
+ *   program that uses it does not repeat. Nor does one that uses std::random_device from a
+ *   statically linked C++ library.
+ * - A writer that still waits in open does not count as a writer of its FIFO.
+ * - In /tmp, /var/tmp, /dev/shm and /run, a server lists only its own files. The real files there
+ *   still open by their paths. */
 #ifndef HEARSAY_SIM_SUPERVISOR_TRACEE_NODE_H
 #define HEARSAY_SIM_SUPERVISOR_TRACEE_NODE_H
 

@@ -1,5 +1,8 @@
 // disk.js - the folders and files of one node, in memory. They survive a restart of the program.
 // Operations fail as they do on Linux.
+//
+// A node starts in /, which has only /tmp, /var/tmp and /var/log. There are no symbolic links or
+// permissions, and a file holds at most 1 GiB.
 "use strict";
 const { Unsynced } = require("./unsynced.js");
 

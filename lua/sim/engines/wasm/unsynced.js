@@ -1,5 +1,13 @@
 // unsynced.js - tracks the disk changes that a power failure may lose. The rules are simpler than
-// those of core/sim/disk/volume.h, and core/sim/disk/README.md lists the differences.
+// those of core/sim/disk/volume.h:
+//
+// - A sync, or a write with O_SYNC, covers the whole file and makes all names durable.
+// - A power failure loses no write out of order. It tears no write of up to 4 KiB, and no append of
+//   up to 64 KiB. If a file has over 4,096 unsynced changes, the older half is durable.
+// - The pages of a failed sync are gone at once, and only that call gets the error.
+// - A full disk refuses the whole of a write that goes past the file's last block. It knows no
+//   holes, and gains no freed space.
+// - Damage affects only files that were synced.
 "use strict";
 
 // With this many unsynced changes, the older half becomes durable, as by background writeback.

@@ -54,7 +54,7 @@ describe("a native program", function()
   end)
 
   -- Its ids are all the same in one run. They have the inode of a memfd, which is the kernel's,
-  -- as core/sim/supervisor/README.md says.
+  -- as core/sim/supervisor/tracee/node.h says.
   sh:write("leaky.py", "import os\nLEAK = os.memfd_create('leak')\n"
     .. (sh:read("race.py"):gsub('"%%s%-%%d" %% %b()', 'f"inode {os.fstat(LEAK).st_ino}"')))
   local LEAKY = ("-w unique-ids --node-count 1 --rate 20 --time-limit 1 --bin '%s leaky.py'")
