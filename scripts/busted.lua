@@ -1,5 +1,6 @@
 -- Runs busted in the interpreter mode of ./node, where the specs find our C
 -- modules: ./node --lua scripts/busted.lua [options] [files]
+-- Debian's own `busted` command runs under Lua 5.1, which cannot load those modules.
 
 -- After a failure busted would close the state itself, which LeakSanitizer takes for a leak.
 local exit = os.exit

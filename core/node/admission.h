@@ -17,8 +17,20 @@
  * requests than the node has finished in that time.
  *
  * Peers may forward a flood too. So once an overloaded node has very many tasks, it answers their
- * requests with error 11, and queues their one-way messages. lua/docs/limits.md lists the floods
- * that this rule does not bound. */
+ * requests with error 11, and queues their one-way messages.
+ *
+ * The rule does not bound the following work. Only the limits of script/limits.h do.
+ *
+ * - Handlers that need no CPU time, because they wait for a reply, a condition or a long sleep.
+ * - The queue at a lock whose holder waits, even if only for node.sleep(0). No request in that
+ *   queue is refused, however long it waits. The rule does cover tasks.group_commit.
+ * - Timers that a request sets, and all tasks that it spawns after the first. They count as the
+ *   script's own work, and so does a handler that goes on running long after its first wait.
+ *
+ * Nor does the rule bound two kinds of delay. The node handles all replies that arrive together,
+ * and all long polls that are woken together, before it looks at its timers. And a peer's flood
+ * leaves no unfinished task if its handlers never wait. The node then handles all those messages in
+ * order, while heartbeats and clients wait behind them. */
 #ifndef HEARSAY_NODE_ADMISSION_H
 #define HEARSAY_NODE_ADMISSION_H
 

@@ -6,7 +6,22 @@
  * each request that has begun to change something. So no change stops halfway, and the other nodes
  * can always take a change that one node has acknowledged.
  *
- * A large request is also refused if its copies might not fit below the hard limit. */
+ * A large request is also refused if its copies might not fit below the hard limit.
+ *
+ * At the hard limit an allocation can fail on almost any line, so a task may stop halfway after
+ * all. The node cannot tell whether that task had changed anything, so it warns even if the script
+ * recovers. Once enough memory is free again, our scripts behave as follows:
+ *
+ * - Echo, unique ids and 3a have nothing to repair.
+ * - 3c, 3d, 3e, gossip links and the policies hub and batch recover, since peers resend the missing
+ *   values. The counters, g_set and crdt.map recover, since the replicas merge again.
+ * - 5b reads its data from lin-kv again. Raft loads its snapshot, and applies the log again.
+ * - An outbox repeats a failed `receive` if it has a `snapshot` function. A failed `add` may reach
+ *   only some peers.
+ * - 3b, 5c, 6b and 6c may diverge for good, since a change may reach only some nodes. Durable 5c
+ *   may stall or hide messages until the node restarts.
+ *
+ * No script recovers while its state is too large for the hard limit. */
 #ifndef HEARSAY_NODE_INTAKE_H
 #define HEARSAY_NODE_INTAKE_H
 

@@ -10,7 +10,19 @@
  *
  * To convert a log of an older format, we write NAME+new, sync it, rename it, sync the new name,
  * and only then remove the segments. The rename is the commit point, so a kill at any moment leaves
- * either the old log or the new log. */
+ * either the old log or the new log.
+ *
+ * On opening, a node may find one of these:
+ *
+ * - Synced bytes are damaged or missing, or the format is newer. It refuses the log, and changes
+ *   nothing.
+ * - The file is empty. It begins a new log, with a warning.
+ * - An invalid tail follows the synced bytes. It moves the tail to a NAME+cut file, and goes on.
+ * - The disk has no room for that tail, or for converting format 3 or 4. It opens the log for
+ *   reading. Changes wait in memory, and syncs fail until there is room.
+ *
+ * If the file is deleted or replaced later, all syncs fail until the log is opened again. If its
+ * folder is renamed, syncs go on, but compaction fails until the folder is back. */
 #ifndef HEARSAY_NODE_RECOVERY_H
 #define HEARSAY_NODE_RECOVERY_H
 

@@ -2,7 +2,9 @@
  * that still count, and garbage is the rest of the file.
  *
  * A compaction starts when the garbage exceeds the live bytes, or sooner if the disk would soon have
- * no room for a copy of them. It runs in the background. If appends outrun it, it blocks them.
+ * no room for a copy of them. It runs in the background. If appends outrun it, it blocks them. So a
+ * file never exceeds four times its recent live bytes plus 12 MiB, and it settles at no more than
+ * twice its live bytes plus 4 MiB.
  *
  * After each change, the owner of the log calls compaction_observe, and passes the facts to
  * compaction_decide. Both take O(1). */

@@ -5,7 +5,10 @@
  *       json_skip(&r);
  *
  * The grammar is RFC 8259. Strings must be UTF-8, surrogate escapes must come in pairs, numbers
- * must fit 64 bits, and nesting has a limit. The same key may come twice. */
+ * must fit 64 bits, and nesting has a limit. The same key may come twice.
+ *
+ * We do not use lua-cjson 2.1.0, because it turns every integer into a float, damages integers from
+ * 10^14 on, and cannot tell an empty array from an empty object. */
 #ifndef HEARSAY_WIRE_JSON_READ_H
 #define HEARSAY_WIRE_JSON_READ_H
 
