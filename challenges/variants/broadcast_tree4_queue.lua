@@ -10,6 +10,7 @@
 -- Cost: 2(n-1) messages a value, since each request has an acknowledgement. Among 25 nodes a value
 -- takes up to 5 hops.
 -- Weakness: a single cut link divides the tree, and values do not share messages.
+-- Each value is retried by itself, so a long outage costs memory, and ends in a burst of retries.
 
 local node = require "hearsay"
 local retry = require "hearsay.retry"

@@ -8,6 +8,7 @@
 -- Cost: two messages for each owner that is not the node that was asked.
 -- Weakness: in a partition the keys of the other side are unavailable, and a killed node loses its
 -- logs. A duplicated request is applied twice. One node serves all requests for a key.
+-- A poll's reply has no limit in bytes, so it can be too large for NATS.
 
 local kafka = require "hearsay.kafka"
 local log = require "hearsay.log"

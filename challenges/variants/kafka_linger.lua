@@ -8,6 +8,7 @@
 -- log in a poll, to see whether there is more.
 -- Weakness: each send waits for its block. With few clients a block has hardly more than one
 -- message.
+-- A poll's reply has no limit in bytes, so it can be too large for NATS.
 
 local ids = require "hearsay.ids"
 local kafka = require "hearsay.kafka"

@@ -9,6 +9,7 @@
 -- each entry. A stale read from seq-kv adds a write and another read.
 -- Weakness: allocation and write are two steps. A node that dies between them, or whose write is
 -- lost, leaves a hole; a poll must not skip it, since the write may be late, so the log ends there.
+-- A poll's reply has no limit in bytes, so it can be too large for NATS.
 
 local kafka = require "hearsay.kafka"
 local kv = require "hearsay.kv"

@@ -9,6 +9,7 @@
 -- reads each new entry once, and one more key to find the end of the log.
 -- Weakness: messages do not share requests, and nodes that append to one log compete for each key.
 -- A poll takes a round trip for each new entry, so a long one may time out.
+-- A poll's reply has no limit in bytes, so it can be too large for NATS.
 
 local ids = require "hearsay.ids"
 local json = require "hearsay.json"

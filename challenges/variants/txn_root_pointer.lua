@@ -12,7 +12,8 @@
 -- Any node may be killed, since the service has all the data.
 --
 -- Weakness: all nodes compete for one key. So there are only a few batches a second, and some
--- transactions fail with error 30. The root grows with the number of keys.
+-- transactions fail with error 30. The root grows with the number of keys, and must fit into one
+-- message.
 
 local errors = require "hearsay.errors"
 local ids = require "hearsay.ids"

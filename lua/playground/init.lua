@@ -1,5 +1,12 @@
 --- Runs a test in the browser, and writes its page. core/main/browser.c calls it, and bench.js
 -- reads the files.
+--
+-- The Lua state stays from test to test. In the page, main.js has the controls, and runner.js runs
+-- the tests in workers. The header of each other script in this folder says which part it draws.
+--
+-- scripts/playground builds the page: emscripten compiles the core and Lua, esbuild joins the
+-- scripts with CodeMirror, and scripts/playground.lua puts everything into one file.
+-- tests/sim/pages/same.lua compares its runs with those of the native simulator.
 -- @module playground
 
 local accounts = require "sim.show.account"

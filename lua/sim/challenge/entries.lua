@@ -1,4 +1,10 @@
 -- Decides which programs run on which challenges.
+--
+-- In a repository, its `maelstrom test` lines decide (test_lines.lua). Without them, we guess from
+-- the names of the programs (sim.program.find), and short trial runs settle an ambiguous name. A
+-- guessed file counts as not found if it ends with status 0 before it answers `init`, or if it is a
+-- Lua script without handlers, since it may be a helper module. A binary that we find is replaced
+-- by its source where we can build that, but a binary that the user names runs as it is.
 
 local challenges = require "sim.options.challenges"
 local environments = require "sim.program.environments"

@@ -1,6 +1,6 @@
 --- Checkers judge a history: the list of a run's operations, in the order in which they began.
 --
--- lua/docs/extending.md lists the fields of an operation.
+-- sim.workloads.fields describes the fields of an operation, under `op`.
 --
 -- A checker is a module with `check(history, options)`. It returns a table for results.json, in
 -- which `["valid?"]` is true, false or "unknown". It may return a second table with details that do

@@ -1,5 +1,10 @@
 --- Explains a message storm, in which nodes flood the network, by naming the most frequent types of
 --- messages.
+---
+--- The core ends a run when too many messages are in flight. A program in another language would
+--- need minutes to send that many, so its run also ends when its messages keep multiplying and come
+--- back unchanged, or when it resends one message without a pause. Messages that circle without
+--- multiplying, or that change at each hop, do not end a run early.
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"

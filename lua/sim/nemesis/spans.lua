@@ -1,5 +1,5 @@
 --- Lists the faults of a run in the form that a workload gets: which fault affected which nodes,
---- and when. The page lua/docs/extending.md describes the fields.
+--- and when. sim.workloads.fields describes the fields, under `fault`.
 
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"

@@ -1,5 +1,9 @@
 --- The record holds the facts of a finished run. Checkers, detectors and commands read it. They may
 --- add their conclusions, such as warnings, but cannot replace its facts or change its operations.
+---
+--- The freeze is shallow: the record's other lists, and the values inside an operation, are plain
+--- tables. The world also stays open, so the runner may send more probes, and then freeze a new
+--- record.
 
 local extension = require "sim.base.extension"
 local frozen = require "sim.record.frozen"

@@ -1,4 +1,12 @@
 --- The page of a run.
+--
+-- Its panels are the scripts in the folder `page`, and page/base.js describes their interface. To
+-- add one, put its name into the lists below. Each script's header says what it draws.
+--
+-- Every panel must work without a mouse, and on a touch screen. So a plot has an `aria-label` with
+-- its main figures, a cursor for the arrow keys, and a table where figures matter. A hint for one
+-- kind of input has the class `mouse` or `touch`. Colours are the variables of page.css, and none
+-- carries a meaning alone.
 -- @module sim.report
 
 local clone = require "sim.program.clone"

@@ -1,5 +1,6 @@
---- Puts a page together: the frame, the style, the scripts and the data, all in one file that
--- needs no network. See page/README.md.
+--- Puts a page together: the frame, the style, the scripts and the data, all in one file that needs
+-- no network. The frame is page/page.html, and nothing is compiled. The plots need so little that
+-- the page uses no library.
 -- @module sim.report.page
 
 local assets = require "sim.base.assets"

@@ -19,7 +19,7 @@
 ---@field result table
 ---@field details table
 
---- An operation of the history. lua/docs/extending.md explains the fields.
+--- An operation of the history. sim.workloads.fields explains the fields, under `op`.
 ---@class sim.Operation
 ---@field process integer
 ---@field worker integer

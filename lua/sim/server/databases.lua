@@ -1,4 +1,7 @@
 --- Ready-made roles for the database of an application: server.postgres and server.redis.
+---
+--- Both take the fields of a role, and add `env` and `prepare` to their own. The server does not
+--- run during `prepare`. With a `count` above 1, the servers are independent and do not replicate.
 
 local escape = require "sim.base.escape"
 local lists = require "sim.base.lists"

@@ -1,5 +1,10 @@
 --- Implements the node objects that a server file receives, and their methods for connecting to a
 --- node. lua/docs/servers.md describes them.
+---
+--- A node has the fields `id`, `ip`, `index` and `role`. Connections stay open between operations,
+--- and are opened again if they close. If a connection fails, the operation ends with an error that
+--- says whether it may have happened. `pcall` catches such errors, which have `name`, `text` and
+--- `definite`.
 
 local http = require "sim.server.protocols.http"
 local msgpack = require "sim.server.protocols.msgpack"

@@ -1,5 +1,18 @@
 --- Reads a graph from a file. The extension chooses the format, and any other file is plain text.
 --- A file is either read, or refused with a message that names the line and the fix.
+---
+--- These rules hold for the formats:
+---
+--- - Every link works in both directions. It has its latency in both, unless the other direction
+---   has its own. If a file repeats a link, the last latency applies.
+--- - A latency is one way and in milliseconds, unless its name or its value says otherwise.
+--- - A table has one separator, which its first line shows: a comma, a semicolon, a tab, a vertical
+---   bar or spaces. If a list after a colon has commas, only they separate its names.
+--- - In a matrix, 0 or an empty cell means no link. If spaces separate the cells, an empty one must
+---   be written as "-".
+--- - A line that can mean two things is refused, such as one with `none` as a neighbour, or with
+---   `Boston` beside `boston`.
+--- - Names become ids, but 3 becomes n3, a comma becomes a space, and a slash becomes a dash.
 
 local failure = require "hearsay.internal.failure"
 local links = require "hearsay.internal.graph_file.links"

@@ -1,4 +1,7 @@
 --- Finds out whether a built program is older than its source.
+---
+--- It compares only the dates of files. Go and Cargo record which files a binary is made of. In
+--- other projects, a change to another program can also make a binary look old.
 
 local kinds = require "sim.base.kinds"
 local languages = require "sim.program.languages"

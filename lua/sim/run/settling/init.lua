@@ -3,6 +3,25 @@
 --- We cannot tell which timer leads to a missing value or to a second call, and a node may keep due
 --- times in its own tables. So the wait ignores the nodes' state, and looks at the outcome in
 --- growing steps. Work bounds it, so in virtual time it ends at the same point on every machine.
+---
+--- The rules are as follows:
+---
+--- - The wait ends when no node has a timer left, or when the outcome has held for long enough.
+---   That is the longest of MIN_HOLD, twice the longest outage, --recovery, and two firings of the
+---   nodes' longest timer for a pass or four for a failure. No outcome must hold for over an hour.
+--- - A failure is still changing while its number of errors changes, or while new calls make
+---   progress (watch_progress.lua).
+--- - If reads pass that had failed, CONFIRMATIONS more reads at random times must pass too.
+--- - If the run's mark depends on the wait, it may cost MAX_WORK, which makes 15 s in real time.
+---   Busy nodes get at most PAID_TIMERS for their timers. If the work runs out, a run that passes
+---   so far keeps its pass and lists the check as off, and a run that fails so far is undecided.
+--- - A wait that only explains a failure gets about twice the work of the run.
+--- - Nearly idle nodes cost little, so they get longer than the outcome must hold. So does a
+---   failing run after a long outage, since its nodes may have backed off.
+---
+--- own_workload.lua applies these rules to a user's workload, and late_values.lua to final reads
+--- with a deadline. After a steady failure, due_times.lua skips time to look for work that is due
+--- later.
 
 local lists = require "sim.base.lists"
 local randoms = require "hearsay.random"

@@ -4,6 +4,13 @@
 --- While the checker fails, the final operations are repeated. A run that fails in the end keeps
 --- its first ones. With --quiet-time the user has set a deadline, so the run is judged at that
 --- time. A run in real time waits only while it fails.
+---
+--- If all final operations have `is_read`, each repeat replaces the one before, so the checker sees
+--- only the latest. Otherwise the earlier ones stay in the history without `final`.
+---
+--- A checker's error need not mean that something is late. So if the workload has neither services
+--- nor `is_behind`, and there was no long outage, the wait gets only a small budget, and a failure
+--- stands. A run that passes and has no services does not wait at all.
 
 local declared = require "sim.services.declared"
 local extension = require "sim.base.extension"

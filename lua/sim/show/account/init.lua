@@ -3,7 +3,16 @@
 --- Markdown are made from it, so none of them has to order evidence or read a sentence.
 ---
 --- An account is plain data. It can be kept after its run, and accounts.plain prepares it for
---- another thread. core/README.md says how a finding gets from a detector to the screen.
+--- another thread.
+---
+--- A finding has a record in two tables, because a lower layer decides the mark. sim.verdict.codes
+--- has its marks and traits, and sim.show.account.wordings has its words and its topic. To add a
+--- finding, record the fact in the run, call `report` in sim.verdict.detect, add both records, and
+--- record a screen that shows it.
+---
+--- Each decision about a result has one place: headline.lua words the headline, order.lua orders
+--- the evidence, and figures.lua lists the figures. sim.show.result fits them into a screen, and
+--- sim.show.next_step chooses the next command.
 
 local build_items = require "sim.show.account.build"
 local copy_of = require "sim.base.copy"

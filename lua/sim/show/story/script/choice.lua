@@ -1,6 +1,9 @@
 --- Chooses which steps of a script a story shows, and which source lines it quotes. It uses rules
 --- rather than scores: a step is shown if it is the first to do something, changes state, or serves
 --- an operation that the story shows.
+---
+--- A story states only what was recorded, and tests/sim/runs/story_truth_spec.lua checks that. Fix
+--- a rule that shows something false, but add no new rule.
 
 local lists = require "sim.base.lists"
 local messages = require "sim.show.story.messages"
