@@ -1,5 +1,14 @@
 -- Reads, runs and writes a recording: a file with a script, some commands, and their whole output.
--- tests/sim/screens/README.md describes the format.
+-- The file begins with a sentence about its script. Sections follow, each with a heading:
+--
+--   ==== file NAME         the text of a file in the commands' folder
+--   ==== copy PATH NAME    has no text, and copies a file of this repository into that folder
+--   ==== terminal COMMAND  what the command shows in a terminal of 80 by 24, and its exit status
+--   ==== export COMMAND    what it writes for another program, such as JSON, and its exit status
+--
+-- To add a screen, write its heading, and run screens_spec.lua with UPDATE=1. Keep the run small.
+-- Each command starts without stored runs. Under `watch`, the files mine.lua.2, mine.lua.3 and so
+-- on are saved as mine.lua in turn.
 
 local shell = dofile("tests/helpers/shell.lua")
 

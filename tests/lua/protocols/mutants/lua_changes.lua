@@ -1,4 +1,12 @@
 -- Lists the changes of a Lua file, with the parser of luacheck.
+--
+-- - It removes each assignment in a function, and each call that is a statement.
+-- - It removes each operand of `and` and `or` in the condition of a branch or a loop, and replaces
+--   any other condition by false, and by true.
+-- - It swaps < with <=, and > with >=. It removes each + 1 and - 1, and each argument of math.min
+--   and math.max.
+--
+-- Constants and other arithmetic are not changed.
 
 local folder = assert(os.getenv("LUACHECK"), "LUACHECK must name the folder of luacheck's modules")
 package.path = ("%s;%s/?.lua"):format(package.path, folder)

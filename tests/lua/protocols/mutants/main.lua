@@ -1,5 +1,14 @@
 -- Changes each condition, assignment, call and bound of the protocols in turn, and checks that a
--- test fails: make test-mutants. tests/README.md has the method.
+-- test fails: make test-mutants.
+--
+-- lua_changes.lua lists the changes, and subjects.lua the code and its tests. A mutant is caught if
+-- a test fails an assertion, raises an error, or exceeds a limit for endless loops.
+--
+-- If no test catches a mutant, add a test, delete the code, or put the mutant's name into a list,
+-- with the reason indented below it. The folder `equivalent` lists mutants that make no difference.
+-- Those in `harmless` do, but cannot lose or misorder data: they move a bound whose exact value
+-- does not matter, or change only a pace, a cost or a log line. Both lists are model-labelled from
+-- reading the code, and their mutants are not run.
 --
 --   ONLY=text   only the subjects or files with that text in their names
 --   AGAIN=1     only the mutants that no test has caught so far

@@ -1,5 +1,8 @@
--- Disturbs loaded clusters, and checks that each gets back to normal: make test-recovery.
--- tests/README.md says what is checked.
+-- Disturbs loaded clusters, and checks that each gets back to normal: make test-recovery. Each seed
+-- draws a subject's graph, its load, and links with room for that load (plan.lua). Then come a few
+-- rounds of disturbances (disturbances.lua), while the load goes on. The same seed without them is
+-- the control, and trial.lua says how the two runs are compared. A failure prints the command that
+-- repeats it.
 --
 --   SEEDS=200 FROM=1   the seeds to run. Each takes the next subject
 --   ONLY=text          only the subjects with that text in their names

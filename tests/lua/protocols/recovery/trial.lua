@@ -1,4 +1,11 @@
 -- Runs a plan twice, with its disturbances and without them, and compares the two runs.
+--
+-- - In the end, every node must have every acknowledged write. A write may be lost only if its one
+--   copy was on a node that lost its memory or its disk.
+-- - Within RECOVERY, each node's share of successes and its lag must be near the control's again,
+--   and stay there for NORMAL_WATCHES.
+-- - Memory, disk and bytes sent must stay within MULTIPLE times the control's, for the same number
+--   of writes. A node that has lost its data may be sent the whole state too.
 
 local clusters = dofile("tests/lua/protocols/recovery/cluster.lua")
 local disturbances = dofile("tests/lua/protocols/recovery/disturbances.lua")

@@ -1,5 +1,8 @@
 -- #slow
--- No value is stranded after a restart or a failover. tests/README.md has the method.
+-- No value is stranded after a restart or a failover. The storms of silence_spec.lua restart a node
+-- without a disk only if it takes no add, while these restart any node (restart_trial.lua). If all
+-- nodes run after a storm, they must also stop sending, unless their policy never rests. SEEDS sets
+-- the number of seeds in the full tier.
 
 local sorted = require "hearsay.sorted"
 local subjects = dofile("tests/lua/protocols/silence/restart_subjects.lua")

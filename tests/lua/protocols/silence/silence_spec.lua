@@ -1,6 +1,12 @@
 -- #slow
 -- The rule of hearsay.gossip.link, for every protocol of the library: while a node lacks a value
--- that it should get, a timer or a round will send that value. tests/README.md has the method.
+-- that it should get, a timer or a round will send that value.
+--
+-- Steady traffic hides a protocol that has stopped sending by mistake, since the next request wakes
+-- it. So each seed goes through short storms, each of which is followed by silence (trial.lua). A
+-- stranded value often needs a hundred seeds to show, so run more after you change a protocol:
+--
+--   SEEDS=1000 scripts/isolated busted tests/lua/protocols/silence/silence_spec.lua --filter=batch
 
 local subjects = dofile("tests/lua/protocols/silence/subjects.lua")
 local trial = dofile("tests/lua/protocols/silence/trial.lua")

@@ -5,6 +5,12 @@
 //
 // PATTERN selects runs by their titles. QUICK=1 takes those of the landing check. PATIENCE is the
 // seconds after which a step has failed.
+//
+// On pipes, an old node restarts between the upgrades, so each release must catch up from the
+// other. While a node is down, the other two must acknowledge writes. After each restart, every
+// node must serve and have every acknowledged write. A script error, a malformed message, a field
+// that only old nodes know, or a difference between Raft's replicas also fails the run. The logs of
+// a failed run are kept.
 import { spawnSync } from "node:child_process";
 import fs from "node:fs";
 import os from "node:os";

@@ -62,7 +62,9 @@ function programs.libraries()
     if is_built then
       add(bugs, name, LIBRARY_BUGS, function(bug, argument)
         local command = "build/libraries/" .. name .. argument
-        bug.may_fail = name == "libraft" -- see README.md
+        -- libraft 0.15 can commit an entry that only its leader has, so it may fail without a
+        -- planted bug. A follower may also stop answering its leader, for an unknown reason.
+        bug.may_fail = name == "libraft"
         bug.arguments = "-w lin-kv --bin " .. shell.quote(command)
         bug.without_facts = "-w lin-kv --bin " .. shell.quote(command .. " facts=false")
       end)

@@ -3,7 +3,15 @@
 -- Each sequence runs on a scratch image and in a node. All calls must have the same results. Then
 -- the image loses its power, and the node does so again and again, until it has shown the same
 -- names and, for each file, the same bytes. SEEDS and FIRST choose the sequences, and ONLY their
--- kind.
+-- kind, which is one of these:
+--
+--   power     between the calls, the kernel writes single pages back, and commits its journal
+--   full      another file takes all free blocks
+--   failing   the device refuses writes during a sync
+--   evicting  the same, and pages are evicted
+--
+-- Mounting the image needs root and a loop device. CI does not run this suite, since its results
+-- depend on the kernel.
 
 local lab = dofile("tests/sim/supervisor/native/lab.lua")
 local lists = require "sim.base.lists"

@@ -1,6 +1,11 @@
 -- Runs the solutions under the real Maelstrom: make test-maelstrom
 --
 -- The argument is the folder for the runs. MAELSTROM names the launcher, and ONLY one case.
+--
+-- The simulator gets the same command line, with seed 1. A case passes if both reach its expected
+-- verdict and stay within the challenge's limits, and if `hearsay check` reaches Maelstrom's
+-- verdict from Maelstrom's history. The figures need not agree, since each side draws its own
+-- operations and partitions. Maelstrom needs Java, gnuplot and Graphviz.
 
 local cases = dofile("tests/sim/reference/maelstrom/cases.lua")
 local format = require "sim.base.format"

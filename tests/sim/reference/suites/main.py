@@ -1,6 +1,9 @@
 """Runs test suites that others wrote, natively and in a node, and compares them test by test. A
 difference fails unless differences.txt explains it. The logs stay in build/suites.
 
+The suites are Debian's packages of the tests of CPython, and of Go's net and os. We take only tests
+of loopback and local files, and run them in a network namespace as a user without privileges.
+
 ONLY=pattern in the environment chooses parts by name, and QUICK=1 leaves out the slow ones."""
 import fnmatch
 import os
