@@ -1,6 +1,6 @@
---- Finds the nodes that have stopped answering. Such a node answered at first and then never again,
---- not even long after the last fault. The verdict then blames the node for its time-outs, instead
---- of the fault that was active when the time-outs began.
+--- Finds the nodes that have stopped answering, and stay silent even long after the last fault. The
+--- verdict then blames the node for its time-outs, instead of the fault that was active when the
+--- time-outs began. A node that never answered counts too, provided that another node did.
 
 local ending = require "sim.diagnosis.ending"
 local faults = require "sim.nemesis.faults"
@@ -11,7 +11,7 @@ local workloads = require "sim.workloads"
 
 ---@class sim.Silence
 ---@field node string
----@field last_us integer when the node last answered, in microseconds since the load began
+---@field last_us integer? when the node last answered, in microseconds since the load began
 ---@field first sim.Operation the first request after that answer, which timed out
 ---@field count integer the number of requests that timed out since then
 
@@ -48,10 +48,12 @@ local function search(run)
       last_us[op.node] = math.max(last_us[op.node] or 0, op.complete_us)
     end
   end
+  if not next(last_us) then -- no node has answered, which other findings report
+    return {}
+  end
   local by_node, is_proven, healed_us = {}, {}, fault_free_from(run)
   for _, op in ipairs(asked) do
-    if op.invoke_us >= (last_us[op.node] or math.huge) and op.error and op.error.name == "timeout"
-    then
+    if op.invoke_us >= (last_us[op.node] or 0) and op.error and op.error.name == "timeout" then
       local of = by_node[op.node]
         or { node = op.node, last_us = last_us[op.node], first = op, count = 0 }
       local cause = op.error.cause -- a mistake in the node's replies is reported separately
@@ -79,12 +81,14 @@ function silence.find(run)
   return found_in[run.history]
 end
 
---- Returns when and how `node` stopped answering, or nil if it has not stopped.
+--- Returns when and how `node` stopped answering, or nil if it has not stopped or never answered.
 ---@param run sim.Run
 ---@param node string
 ---@return sim.Silence?
 function silence.of(run, node)
-  return lists.filter(silence.find(run), function(of) return of.node == node end)[1]
+  return lists.find(silence.find(run), function(of)
+    return of.node == node and of.last_us ~= nil
+  end)
 end
 
 return silence

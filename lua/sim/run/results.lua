@@ -223,11 +223,6 @@ function results.build(run, checked)
     find()
   end
   run.decision = decide(run.findings, policy.of(run))
-  local failed = finding.first(run.findings, "defects failed")
-  if failed and not warnings.find(run.warnings, "workload") then -- a stored run has it
-    warnings.add(run.warnings, "workload", run.workload, nil,
-      "its function defects failed: " .. failed.evidence.summary)
-  end
   built.net = describe_net(run.counts, #run.history)
   built.spread, built.groups = run.spread, run.groups
   built.measures = measures.with_checker(run.measures,

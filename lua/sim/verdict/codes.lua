@@ -193,7 +193,7 @@ return {
     meaning = "a node repeats a failing request without a pause" },
   { code = "hung", class = "hang", mark = "DOUBT", traits = { "stall" },
     except = { latency = "VALID" },
-    meaning = "a node answered at first, and then never again" },
+    meaning = "a node stopped answering for good, or never answered while others did" },
   { code = "ignored", class = "hang", mark = "DOUBT",
     meaning = "a node wrote an undeliverable line, so its later output is ignored" },
   { code = "mostly fails", class = "hang", mark = "DOUBT",
@@ -225,6 +225,6 @@ return {
     meaning = "the run misses a limit of `--challenge`" },
   { code = "logged problem", class = "crash", mark = "DOUBT",
     meaning = "the logs of a run of Maelstrom show a problem, such as a node's crash" },
-  { code = "defects failed", class = "gap", mark = "VALID",
-    meaning = "your workload's `defects` raised an error; a warning quotes it" },
+  { code = "defects failed", class = "gap", mark = "DOUBT",
+    meaning = "your workload's `defects` raised an error" },
 }

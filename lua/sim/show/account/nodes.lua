@@ -48,7 +48,12 @@ end
 function nodes.hung(found, judged)
   local run, is_valid, rows = judged.run, judged.decision.valid == true, {}
   local severity = is_valid and "warning" or "error"
-  for i, of in ipairs({ table.unpack(found.evidence.silences, 1, SILENCES) }) do
+  -- A node that never answered has no such moment. The rows about its requests name the cause.
+  local stopped = lists.filter(found.evidence.silences, function(of) return of.last_us ~= nil end)
+  if not stopped[1] then
+    return {}
+  end
+  for i, of in ipairs({ table.unpack(stopped, 1, SILENCES) }) do
     rows[i] = row(i == 1 and "Stopped" or "", severity,
       ("%s last answered at %s. %s later requests timed out, starting with a %s at %s."):format(
         of.node, format.seconds(of.last_us * 1000), format.whole(of.count),

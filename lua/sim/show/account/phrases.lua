@@ -92,6 +92,9 @@ end
 function phrases.hung(found, run)
   local ids = lists.map(found.evidence.silences, function(of) return of.node end)
   local storm = warnings.find(run.warnings, "message storm") and "in a storm of messages, " or ""
+  if not lists.find(found.evidence.silences, function(of) return of.last_us ~= nil end) then
+    return ("%s%s never answered"):format(storm, format.nodes(ids))
+  end
   return ("%s%s stopped answering%s at %s"):format(storm, format.nodes(ids),
     ids[2] and ", the first" or "", format.seconds(found.time))
 end

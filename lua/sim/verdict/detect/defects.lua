@@ -101,7 +101,8 @@ local function find_in_history(proof, result, report)
   if prove and extension.is_file(name) then
     local is_done, why = pcall(prove, result, proof)
     if not is_done then
-      report("defects failed", { evidence = { summary = tostring(why) } })
+      report("defects failed", { evidence = {
+        summary = "the workload's function defects failed: " .. tostring(why) } })
     end
   elseif prove then
     prove(result, proof)

@@ -146,7 +146,7 @@ end
 return function(run, report)
   local silences, first_us = silence.find(run), math.maxinteger
   for _, of in ipairs(silences) do
-    first_us = math.min(first_us, of.last_us)
+    first_us = math.min(first_us, of.last_us or of.first.invoke_us)
   end
   if silences[1] then
     report("hung", { node = silences[1].node, time = first_us * 1000,

@@ -110,6 +110,17 @@ describe("the cause of a failure is", function()
     assert.not_matches("partition", rows_of(run))
   end)
 
+  it("a node that never answers, while another one does", function()
+    local run = bench.run([[
+      node.on("echo", function(msg)
+        node.sleep(node.id == "n1" and 1000 or 0)
+        return { type = "echo_ok", echo = msg.body.echo }
+      end)]], "-w echo --node-count 2 --time-limit 15")
+    assert.equal("DOUBT", run.decision.mark)
+    assert.equal("n1 never answered", headlines.reservation(run, run.decision))
+    assert.not_matches("Stopped", rows_of(run))
+  end)
+
   it("a storm, if a node stops answering in one", function()
     local run = bench.run([[
       node.on("beat", function() end)
