@@ -16,10 +16,10 @@
  * - 3c, 3d, 3e, gossip links and the policies hub and batch recover, since peers resend the missing
  *   values. The counters, g_set and crdt.map recover, since the replicas merge again.
  * - 5b reads its data from lin-kv again. Raft loads its snapshot, and applies the log again.
- * - An outbox repeats a failed `receive` if it has a `snapshot` function. A failed `add` may reach
- *   only some peers.
- * - 3b, 5c, 6b and 6c may diverge for good, since a change may reach only some nodes. Durable 5c
- *   may stall or hide messages until the node restarts.
+ * - An outbox repeats a failed `receive` if it has a `snapshot` function. After a failed `add` it
+ *   then sends a snapshot, so 6b and 6c recover.
+ * - 3b and 5c may diverge for good, since a change may reach only some nodes. Durable 5c may stall
+ *   or hide messages until the node restarts.
  *
  * No script recovers while its state is too large for the hard limit. */
 #ifndef HEARSAY_NODE_INTAKE_H
