@@ -1,5 +1,6 @@
 -- The map of node n0, on Raft's fake node. The test sets its clocks, and plays its peers.
 
+local intake = require "hearsay.internal.intake"
 local json = require "hearsay.json"
 local new_host = dofile("tests/lua/hearsay/raft/units/fake_node.lua")
 
@@ -30,6 +31,30 @@ local function new_transfers(host, name, receive)
   return transfers
 end
 
+-- A position counts the calls of `hold`. tests/lua/hearsay/gate_spec.lua has the real gate.
+local function new_gate()
+  local gate = { held = 0, synced = 0 }
+  function gate.before_send(fn) gate.on_send = fn end
+  function gate.hold()
+    gate.held = gate.held + 1
+    return gate.held
+  end
+  function gate.note_read(_, position)
+    gate.read = position
+    return position <= gate.synced
+  end
+  return gate
+end
+
+-- The memory is full while `host.is_memory_full` is set. `host.effects` counts the changes.
+local function new_intake(host)
+  host.effects = 0
+  return setmetatable({
+    check_memory = function() assert(not host.is_memory_full, "the memory is full") end,
+    note_effect = function() host.effects = host.effects + 1 end,
+  }, { __index = intake })
+end
+
 local function add_fakes(host, seed)
   local node, disk = host.node, host.disk
   function node.wall_time() return host.wall + host.time end
@@ -50,16 +75,17 @@ local function add_fakes(host, seed)
   function disk.read(_, ...) return disk.stored:read(...) end
   function disk.start(_, key) return disk.stored:start(key) end
   function host.dispatch.note_earlier_run() end
-  -- tests/lua/hearsay/gate_spec.lua tests the map with the real gate.
-  host.modules["hearsay.gate"] = { before_send = function() end, hold = function() return 0 end,
-    note_read = function() return true end }
+  host.gate = new_gate()
+  host.modules["hearsay.gate"] = host.gate
+  host.modules["hearsay.internal.intake"] = new_intake(host)
   host.modules["hearsay.flow"] = { limit = function() return 64 << 10 end }
   host.modules["hearsay.internal.transfer"] =
     { start = function(...) return new_transfers(host, ...) end }
 end
 
 -- Makes a node, before its init. Options: `nodes` shares the map among so many; `is_durable` stores
--- it; `stored` is a log to start from; `wall` is the wall clock at time 0.
+-- it; `is_gated` makes messages wait for its changes; `stored` is a log to start from; `wall` is
+-- the wall clock at time 0.
 function lab.prepare(options)
   local ids, stored = {}, options.stored
   for i = 1, options.nodes or 1 do
@@ -72,7 +98,7 @@ function lab.prepare(options)
   function environment.require(name) return load_module(host, name) end
   host.map, host.life = lab.module("map").new(), lab.module("replica").life()
   if options.is_durable or stored then
-    host.replica = lab.module("map.disk").start("map.log", host.map)
+    host.replica = lab.module("map.disk").start("map.log", host.map, options.is_gated)
   end
   if options.nodes then
     lab.module("map.sync").start(host.map, "map", lab.TURN)

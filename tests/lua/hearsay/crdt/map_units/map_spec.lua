@@ -278,3 +278,52 @@ describe("a map's callbacks", function()
     end
   end)
 end)
+
+describe("a map in a full memory", function()
+  local function full()
+    local host = lab.start()
+    host.map:put("value", "abc")
+    host.map:increment("counter")
+    host.map:add("set", 1)
+    host.is_memory_full = true
+    return host
+  end
+
+  it("refuses what adds data, and changes nothing", function()
+    local host = full()
+    local map, before = host.map, host.map:value()
+    for _, call in ipairs({ { "put", "value", "abcd" }, { "put", "new", 1 }, { "increment", "new" },
+      { "add", "set", 2 }, { "merge", lab.replicas("b"):state() } }) do
+      assert.error_matches(function() map[call[1]](map, table.unpack(call, 2)) end, "is full")
+    end
+    assert.same(before, map:value())
+  end)
+
+  it("makes the other changes, after which their task may finish", function()
+    local host = full()
+    local map, effects = host.map, host.effects
+    map:put("value", "xyz")
+    map:increment("counter")
+    map:add("set", 1)
+    assert.same({ value = "xyz", counter = 2, set = { 1 } }, map:value())
+    assert.equal(effects + 3, host.effects)
+  end)
+end)
+
+describe("the replica name of a map", function()
+  it("is that of the node's life, also after a call that has changed nothing", function()
+    local host = lab.start()
+    host.map:remove("missing")
+    host.map:put("k", 1)
+    assert.same({ [host.life] = 1 }, host.map.store:vector())
+  end)
+
+  it("stays the same in a replicated map, although a copy has changed", function()
+    local host, copy = lab.start({ nodes = 2 }), lab.module("map").new()
+    host.map:put("a", 1)
+    copy:merge(lab.copy(host.map:state()))
+    copy:put("b", 1)
+    host.map:put("c", 1)
+    assert.same({ [host.life] = 2 }, host.map.store:vector())
+  end)
+end)
