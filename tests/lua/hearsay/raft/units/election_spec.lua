@@ -286,6 +286,31 @@ describe("a Raft server with a new disk", function()
     assert.equal("true", host.parts["raft survey"])
   end)
 
+  it("does not count its log as lost if that is a copy", function()
+    local host, server = start()
+    server.log.is_copy = true
+    for _ = 1, 2 do
+      answer(host, { 2, 3 }, { 2, 1, false })
+    end
+    assert.same({ term = 2, index = 3 }, server.log.vote_barrier)
+  end)
+
+  it("hears from a server that has never lost data that its log is whole", function()
+    assert.is_true(bench.follower():deliver("n2", "raft_survey", {}).result.is_whole)
+  end)
+
+  it("is told of no file if its log is only in memory", function()
+    local host, server = bench.start({}, bench.NEW_DISK)
+    server.rejoin:begin()
+    host:run(2.2)
+    assert.equal(1, host:count("the log is only in memory, so this node cannot vote"))
+    for _ = 1, 2 do
+      host.sent = {}
+      answer(host, { 2, 3 }, { 2, 1, false })
+    end
+    assert.same({ 1, 0 }, { host:count("To begin again with an empty"), host:count("raft.log") })
+  end)
+
   it("invariant 9: waits while a majority has lost data, and names the best log once", function()
     local host, server = start({ count = 6, before = bench.NEW_DISK.before })
     local lost = { 2, 9, false }

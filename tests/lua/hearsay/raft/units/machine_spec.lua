@@ -194,6 +194,20 @@ describe("Raft's state machine", function()
     assert.equal(3, slices_of(host.part, host, 6, '{"origins":{},"state":[]}\n'))
   end)
 
+  it("applies nothing for a timer that is not due yet", function()
+    local calls = 0
+    local host, server = with_apply(function() calls = calls + 1 end)
+    server.machine.schedule:set("later", 1000000, "1")
+    commit(host, entries(1, 1, 1))
+    assert.equal(1, calls)
+  end)
+
+  it("gives the reason for a halt as it is, and promises no retry", function()
+    local _, server = bench.follower()
+    server.machine:halt("has stopped for a test")
+    assert.equal("has stopped for a test", server.machine:why_unavailable())
+  end)
+
   it("also pauses between entries without a change", function()
     local host, server = bench.follower()
     server.machine.step = 1

@@ -36,6 +36,13 @@ describe("a change at a Raft follower", function()
     assert.same({ {}, 0 }, { server.requests.open, server.requests.admission.count })
   end)
 
+  it("counts as an effect of its task, so that a full memory refuses no entry", function()
+    local host, effects = bench.follower(), 0
+    function host.dispatch.note_effect() effects = effects + 1 end
+    host:change("a")
+    assert.equal(1, effects)
+  end)
+
   it("tells the leader the lowest number that it waits for", function()
     local host = bench.follower()
     host:change("a")

@@ -80,6 +80,7 @@ describe("A changed script that does not raise its version", function()
       for _, version in ipairs({ false, 0 }) do
         local host = commit(deployed(after, NEW, { version = version }), 2)
         assert.matches("changed the data of snapshot 1.*raise `version` above 0", host.not_serving)
+        assert.equal(1, host:count("warning raft: this node does not serve"))
         assert.equal(1, host.server.log.snapshot.index)
         assert.is_nil(saving(NEW, host).not_serving)
       end
@@ -96,6 +97,8 @@ describe("A changed script that does not raise its version", function()
     local host = saving({ { 1, "b" }, { 2, "a" } }, commit(saving(before), 1), { version = false })
     assert.same({ 1, before, {} },
       { reported(host, "raft note"), host:copy("snapshot 1"), host.health, host.not_serving })
+    assert.same({ false }, { host.server.log.rescue:alters_data(),
+      host.server.log.rescue.checked.defaults })
   end)
 end)
 
@@ -124,6 +127,19 @@ describe("A rollback of a script that has added a default", function()
   it("is refused if the value has changed, or if it is no rollback", function()
     assert.matches('"limit".*the newer one', restarted(OLD, with_limit(5)).not_serving)
     assert.matches('"limit"', restarted({ sum = 1, fee = 0 }, with_limit(100)).not_serving)
+  end)
+
+  it("remembers the default if the older script adds a value of its own", function()
+    local OLD_SCRIPT = { script = json.encode(OLD, true) }
+    local host = saving({ sum = 1, at = 5 }, with_limit(100), { version = false }, OLD_SCRIPT)
+    assert.same({ OLD_SCRIPT.script },
+      { host.server.log.rescue.checked.defaults.script, host.not_serving })
+  end)
+
+  it("does not take what the newer script did for its own doing", function()
+    assert.is_false(restarted(OLD, deployed(WITH_LIMIT, OLD)).server.log.rescue:is_inexact())
+    assert.is_false(saving(NEW, saving(OLD, commit(saving(NEW), 1))).server.log.rescue
+      :alters_data())
   end)
 
   it("lets the newer script return after a refusal, and differ from the others again", function()
@@ -205,6 +221,16 @@ describe("A script of a higher version that changes the data of its Raft snapsho
     assert.not_matches("in the field", saving({ 2 }, commit(saving({ 1 }), 1)).parts["raft health"])
   end)
 
+  it("is told of no field if the search for it fails", function()
+    local saves = 0
+    local function save()
+      saves = saves + 1
+      return assert(saves == 1) and OLD
+    end
+    local host = saving(OLD, commit(saving(NEW), 1), { save = save })
+    assert.matches("when it loaded it%. ", host.parts["raft health"])
+  end)
+
   it("may reorder rows, and add an empty table", function()
     local host = saving({ rows = { 2, 1 }, more = {} }, commit(saving({ rows = { 1, 2 } }), 1))
     assert.same({ 0 }, { #host.copies, reported(host) })
@@ -240,6 +266,17 @@ describe("A script of a higher version that changes the data of its Raft snapsho
     host:part(7, bench.snapshot_text(large))
     host:run(0.1)
     assert.same({ 7, large }, { reported(host), host:copy("snapshot 7") })
+  end)
+
+  it("is not checked against a snapshot that the leader wrote with the same script", function()
+    local saves = 0
+    local function save()
+      saves = saves + 1
+      return OLD
+    end
+    local host = saving(OLD, nil, { save = save }, { script = "same" })
+    host:part(7, '{"sessions":[],"script":"same"}\n[1]\n')
+    assert.same({ 7, 0 }, { host.server.machine.applied, saves })
   end)
 
   it("is not checked by a load that a later one has replaced", function()

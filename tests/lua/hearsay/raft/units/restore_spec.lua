@@ -71,6 +71,10 @@ describe("a restored Raft follower", function()
     assert.equal(6, host:append(HEARTBEAT).conflict)
   end)
 
+  it("says which entries a changed script applies again", function()
+    assert.equal(1, restored("changed"):count("a changed script applies entries 1 to 5 again"))
+  end)
+
   it("goes on comparing after a first match", function()
     local host = restored("changed")
     host:append(HEARTBEAT)

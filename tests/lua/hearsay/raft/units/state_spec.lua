@@ -23,6 +23,14 @@ describe("Raft's sessions", function()
     assert.same(rows, sessions.new(rows):save())
   end)
 
+  it("save the numbers of a session in order", function()
+    local all = module("sessions").new()
+    for _, number in ipairs({ 900, 70, 5000, 31, 444 }) do
+      apply(all, 1, 7, number)
+    end
+    assert.same({ 31, 70, 444, 900, 5000 }, all:save()[1][5])
+  end)
+
   it("keep a session until a later one has an entry in a term that is over", function()
     local all = module("sessions").new()
     apply(all, 1, 7, 1)
@@ -175,6 +183,22 @@ describe("Raft's map", function()
     collectgarbage()
     assert.same({ [5] = { "[5]" } }, values)
     assert.same({ a = 0 }, first())
+  end)
+
+  it("keeps and returns copies, and its checksum covers the values themselves", function()
+    local map, value = module("map").new(), { list = { 1 } }
+    local set = require("hearsay.seen").new()
+    set:add(1)
+    map:add({ a = value, set = set })
+    value.list[1], map:get("a").list[1] = 2, 3
+    set:add(2)
+    assert.same({ { list = { 1 } }, { 1 } }, { map:get("a"), map:get("set") })
+    local function checksum(item)
+      local other = module("map").new()
+      other:set("a", item)
+      return other["hearsay.checksum"]
+    end
+    assert.equal(checksum(5), checksum(json.raw("5")))
   end)
 
   it("has parts of a bounded size, and can be cleared", function()
