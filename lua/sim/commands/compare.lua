@@ -151,9 +151,7 @@ local function goal_of(opts)
   local cost = opts.cost or opts.run.payload and "bytes"
   return { bounds = bounds, needs_faults = sources.is_given(opts.run),
     challenge = not opts.bounds and opts.challenge or nil,
-    names_faults = lists.find(sources.options, function(name)
-      return lists.contains(opts.typed, name) -- a challenge may also set these options
-    end) ~= nil,
+    names_faults = sources.is_named(opts.typed),
     cost = cost and figures.named(cost) or nil }
 end
 

@@ -320,12 +320,14 @@ end
 --- Plans a comparison. Raises a failure if one of its runs cannot run.
 ---@param opts sim.CommandLine
 ---@return table[] rows # the rows, still without their results; see sim.compare.Row
----@return sim.Description[] runs # two runs for each row: without faults, and with them
+---@return sim.Description[] runs # two runs for each row: its own, and one with further faults
 ---@return string[] swept # the names of the options that differ between rows
 ---@return string[] args # the script's arguments that are the same in all rows
 function plan.make(opts)
   local rows, runs, topologies = {}, {}, opts.several.topology
   local faulty = sources.is_given(opts.run) and {} or { nemesis = faults.of_maelstrom }
+  -- The faults of a challenge such as 3c are part of it, so its figures are those under them.
+  local plain = sources.is_named(opts.typed) and FAULT_FREE or {}
   local dimensions, args, swept = dimensions_of(opts)
   local asked, base = assert(opts.asked), opts.run
   if base.engine.is_script and not (asked.nodes or asked["node-count"]) then
@@ -346,7 +348,7 @@ function plan.make(opts)
           setting = next(one.setting) and one.setting or nil }
         local run = description.vary(base, joined(one.changes, { args = args,
           bin = kinds.command_words(one.bin), topology = topologies[1] and topology or false }))
-        for _, changes in ipairs({ FAULT_FREE, faulty }) do
+        for _, changes in ipairs({ plain, faulty }) do
           runs[#runs + 1] = options.resolve(description.vary(run, changes))
         end
       end

@@ -3,7 +3,7 @@
 ---
 --- A fault that the user has named is a condition, so each row then appears twice: with its figures
 --- without the fault, and with those under it. The partitions that compare adds by default, and
---- those of a challenge, only check that a row stays valid.
+--- those that it adds to 3d and 3e, only check that a row stays valid.
 
 local aggregate = require "sim.verdict.aggregate"
 local labels = require "sim.compare.labels"

@@ -101,4 +101,11 @@ function sources.describe(opts)
   end)
 end
 
+--- Whether the user has named faults, and not only a challenge that has some.
+---@param typed string[] the names of the options on the command line
+---@return boolean
+function sources.is_named(typed)
+  return lists.find(sources.options, function(name) return lists.contains(typed, name) end) ~= nil
+end
+
 return sources
