@@ -58,8 +58,10 @@ function script_files.why_unread(script, args, read)
   if not source or source:find("...", 1, true) or source:find("%f[%w_]arg%f[^%w_]") then
     return nil
   end
-  return ("%s does not read its arguments (%s); see node.parameters"):format(script,
-    table.concat(args, " "))
+  local text = table.concat(args, " ")
+  local has_topology = text:find("%f[%S]topology=")
+  return ("%s does not read its arguments (%s); see node.parameters%s"):format(script, text,
+    has_topology and ", or choose the topology message with --topology" or "")
 end
 
 return script_files

@@ -110,8 +110,8 @@ local function add_figures(page, result)
   elseif result.task.limits then
     add_limits(page, result)
   elseif result.ours.servers > 0 then
-    page:paragraph(("%s messages between nodes per operation; Hearsay's solution sends %s"):format(
-      format.ratio(shown.figures.servers), format.ratio(result.ours.servers)))
+    page:paragraph(("seed %d: %s messages per operation; Hearsay's solution sends %s"):format(
+      shown.seed, format.ratio(shown.figures.servers), format.ratio(result.ours.servers)))
   end
 end
 

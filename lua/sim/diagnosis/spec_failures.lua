@@ -25,7 +25,7 @@ function spec_failures.graph_hint(self)
   elseif id and self.ids[2] and not self.has_sent_topology
     and lists.contains(self.world:types(id), "topology")
     and not declared.of(self.world).is_own then
-    return 'The nodes got no "topology" message'
+    return 'The nodes got no "topology" message; pass the option topology to testing.start'
   end
   return nil
 end

@@ -112,6 +112,9 @@ local seen = require "hearsay.seen"
 local values = seen.new() -- a set; in a message it is a list
 local neighbours = {}
 
+-- Real machines send no topology message.
+node.on_init(function() neighbours = node.peers end)
+
 node.on("topology", function(msg)
   neighbours = msg.body.topology[node.id]
   return { type = "topology_ok" }

@@ -151,7 +151,7 @@ it("eventually says so if the nodes may lack a topology message", function()
     local nodes = testing.start("challenges/" .. script, options)
     nodes:tell("n0", body or { type = "read" })
     local _, why = pcall(nodes.eventually, nodes, 1, function() return false end)
-    return why:find('did not hold.*got no "topology" message$') ~= nil
+    return why:find('did not hold.*got no "topology" message; pass the option topology') ~= nil
   end
   assert.is_true(advises("broadcast_3b.lua", { nodes = 2 }))
   assert.is_false(advises("broadcast_3b.lua", { nodes = 2, topology = "line" }))

@@ -143,7 +143,7 @@ describe("a failing run", function()
       assert(false)
     end) ]]):rep(2))
     local ran = run("./sim test two_spec.lua")
-    assert.equal(2, select(2, ran.out:gsub('\nnote: The nodes got no "topology" message\n', "")))
+    assert.equal(2, select(2, ran.out:gsub('\nnote: The nodes got no "topology" message; ', "")))
     assert.equal("", ran.err)
   end)
 
