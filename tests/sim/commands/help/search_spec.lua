@@ -20,6 +20,8 @@ describe("the search of the manual", function()
     { "stable latency", "experiments#delivery-latency" },
     { "C tests", "tests" },
     { "C module", "lua#c-modules" },
+    { "add a C function", "core#add-a-c-function" },
+    { "persist data", "lua#persist-data-on-disk" },
     { "bytes", "experiments#bytes" },
   }) do
     it(("leads from %q to %s"):format(case[1], case[2]), function()
