@@ -1,6 +1,7 @@
 -- #full
 -- Programs as people write them, each with one quirk, and the verdict that Maelstrom 0.2.5 gives
--- them. They run side by side, in real time. The programs are in tests/sim/programs.
+-- them, which is the exit status under --no-strict. They run side by side, in real time. The
+-- programs are in tests/sim/programs.
 
 local json = require "hearsay.json"
 local shell = dofile("tests/helpers/shell.lua")
@@ -15,13 +16,13 @@ local cases = {
   { "echo", "threads", "echo", 1, VALID },
   { "echo", "wrong", "echo", 1, INVALID, "echoes wrong" },
   { "echo", "busy", "echo", 1, INVALID, "echoe?s? wrong" },
-  { "echo", "extra field", "echo", 1, INVALID, "Malformed replies .-time does not belong there" },
+  { "echo", "extra field", "echo", 1, INVALID, "Malformed replies: .-time does not belong there" },
   { "echo", "other type", "echo", 1, INVALID, 'type is "echo", not "echo_ok"' },
   { "echo", "print", "echo", 1, INVALID, "it wrote a line that is not a message .-: got c" },
   { "echo", "exception", "echo", 1, CRASH, "n0 crashed at echo.py:%d+: KeyError: 'oops'" },
   { "echo", "twice", "echo", 1, VALID, "Second replies" },
   { "echo", "to nobody", "echo", 1, VALID, "it sent a message to n99, which does not exist" },
-  { "echo", "id null", "echo", 1, VALID, 'Ignored nodes .-"id" is not an integer' },
+  { "echo", "id null", "echo", 1, VALID, 'Ignored nodes: .-"id" is not an integer' },
   { "echo", "no flush", "echo", 1, CRASH, 'n0 did not answer "init"' },
   { "unique_ids", "", "unique-ids", 1, VALID },
   { "unique_ids", "64 bits", "unique-ids", 1, VALID },
@@ -33,7 +34,7 @@ local cases = {
   { "broadcast", "alone", "broadcast", 2, INVALID, "value %d+ was never sent to n%d" },
   { "broadcast", "extra field", "broadcast", 2, INVALID, "message does not belong there" },
   { "broadcast", "extra in topology", "broadcast", 2, CRASH, "topology does not belong there" },
-  { "broadcast", "topology twice", "broadcast", 2, VALID, "Second replies .-topology_ok" },
+  { "broadcast", "topology twice", "broadcast", 2, VALID, "Second replies: .-topology_ok" },
   { "broadcast", "doubled", "broadcast", 2, VALID, "Duplicate" },
   { "broadcast", "late", "broadcast", 2, VALID,
     "it sent a message to c%d+, which has disconnected" },
@@ -46,7 +47,7 @@ local cases = {
   { "kafka", "", "kafka", 2, VALID },
   { "kafka", "skips", "kafka", 1, INVALID, "gaps? within polls" },
   { "kafka", "refuses commits", "kafka", 1, INVALID, "polls? that skip" },
-  { "kafka", "wrong commits", "kafka", 1, VALID, "Committed .-lists offset" },
+  { "kafka", "wrong commits", "kafka", 1, VALID, "Committed: .-lists offset" },
   { "lin_kv", "", "lin-kv", 2, VALID },
   { "lin_kv", "null", "lin-kv", 2, VALID },
   { "lin_kv", "alone", "lin-kv", 2, INVALID, "not linearizable" },
@@ -75,7 +76,7 @@ describe("a program gets Maelstrom's verdict:", function()
       local program, quirk, workload, nodes = table.unpack(case)
       local load = loads[quirk] or "--rate 20 --time-limit 5"
       commands[i] = ("{ ./sim test -w %s --node-count %d --concurrency %d %s --no-report "
-        .. "--store %s --bin $python -- tests/sim/programs/%s.py %s >%s 2>/dev/null; "
+        .. "--no-strict --store %s --bin $python -- tests/sim/programs/%s.py %s >%s 2>/dev/null; "
         .. "echo $? >%s; } & sleep 0.15"):format(workload, nodes, 2 * nodes, load,
         sh:path("store" .. i), program, shell.quote(quirk), sh:path("out" .. i),
         sh:path("status" .. i))
@@ -91,9 +92,10 @@ describe("a program gets Maelstrom's verdict:", function()
     it(("%s as %s %s"):format(program, workload, quirk), function()
       local text = sh:read("out" .. i):gsub("%s+", " ")
       assert(verdict == tonumber(sh:read("status" .. i)), text)
-      local checked = sh:run("./sim check " .. sh:path("store" .. i .. "/latest"))
-      -- The screen explains only one anomaly of transactions.
-      assert((program == "txn" and checked.out or text):find(pattern or ""), text)
+      local store = sh:path("store" .. i .. "/latest")
+      local checked = sh:run("./sim check --no-strict --verbose " .. store)
+      -- Without --verbose, the screen explains only one anomaly of transactions.
+      assert((program == "txn" and checked.out:gsub("%s+", " ") or text):find(pattern or ""), text)
       assert.equal(verdict, checked.status)
     end)
   end
