@@ -60,7 +60,7 @@ local function limit_text(bound)
 end
 
 -- Returns the figures that `test` shows for the workload. The share of the nodes that values reach
--- is among them only if a run missed nodes without being INVALID, which would say so already.
+-- is among them only if a run missed some.
 -- Metrics say more than the time of a reply does. So does the share of successful operations, since
 -- a node that stops answering can have quick replies.
 ---@param compared sim.compare.Result
@@ -69,7 +69,7 @@ end
 local function usual_figures(compared, lines)
   local known = figures.by_name
   local misses_nodes = lists.find(lines, function(line)
-    return line.side.valid ~= "INVALID" and (limits.worst(line.side, known.reached) or 1) < 1
+    return (limits.worst(line.side, known.reached) or 1) < 1
   end)
   local list = { limits.message_figure(compared.rows, compared.goal),
     misses_nodes and known.reached }
