@@ -177,6 +177,13 @@ describe("a cluster of ./live", function()
     end
   end)
 
+  it("takes the login of NATS_URL if --nats names the same server", function()
+    local server = configured("named", 1).server
+    local ran = sh:run(("NATS_URL=%s ./live ask --nats nats://127.0.0.1:%s n0 '{}'")
+      :format(server.url, server.port))
+    assert.matches("there is no n0", ran.err)
+  end)
+
   it("logs in with any character in a password or a token, and never prints it", function()
     local function try(login, port)
       local ran = sh:run(("NATS_URL=%s ./live ask n0 '{}'"):format(
