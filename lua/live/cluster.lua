@@ -47,7 +47,7 @@ end
 ---@param text string
 ---@return string? servers
 ---@return string? why
-local function servers(text)
+local function with_known_login(text)
   local known = os.getenv("NATS_URL")
   local list, why = urls.without_login(text)
   if known and list == urls.hide(known) then
@@ -59,7 +59,7 @@ end
 --- The options of all commands, see sim.options.table.
 cluster.options = {
   { name = "nats", takes = "URL", shown = "nats://127.0.0.1:4222", hide = urls.hide,
-    parse = servers, default = os.getenv("NATS_URL") or "nats://127.0.0.1:4222",
+    parse = with_known_login, default = os.getenv("NATS_URL") or "nats://127.0.0.1:4222",
     help = "NATS servers, separated by commas. NATS_URL sets the default, and may have a login" },
   { name = "cluster", takes = "NAME", parse = name, default = "demo",
     help = "Name of the cluster. One server can have several" },
