@@ -148,11 +148,15 @@ plant("c02 a merge overwrites", "challenges/g_counter_4.lua -w g-counter",
 
 local ARRIVALS = "lua/hearsay/internal/arrivals.lua"
 
-plant("o01 takes entries after a gap", KAFKA,
+-- This edit is no bug. Without its facts, the script would take itself for a real node, and refuse
+-- the disk that explore gives it.
+local ALLOW_DISK = { KAFKA, "node.is_checked or not node.has_disk", "true" }
+
+plant("o01 takes entries after a gap", KAFKA, ALLOW_DISK,
   { ARRIVALS, "if from > self.got then", "if false then" },
   { ARRIVALS, "known = self.got - from", "known = math.max(self.got - from, 0)" })
 
-plant("o02 never sends again", KAFKA,
+plant("o02 never sends again", KAFKA, ALLOW_DISK,
   { OUTBOX, "peer.flow.confirmed), body.echo)", "peer.flow.confirmed))" })
 
 plant("o03 takes a message of an old session", "challenges/variants/kafka_5c_durable.lua",
@@ -167,7 +171,7 @@ plant("k03 answers before its sync", "challenges/variants/kafka_5c_durable.lua",
     "#unsynced assert(replica.logs:sync())",
     "#unsynced node.spawn(function() assert(replica.logs:sync()) end)" })
 
-plant("k04 the watermark is one too high", KAFKA,
+plant("k04 the watermark is one too high", KAFKA, ALLOW_DISK,
   { "challenges/kafka_5c.lua", "(lowest + 1) * #node.ids", "(lowest + 2) * #node.ids" })
 
 plant("k05 stalls after an error", "challenges/kafka_5b.lua",
