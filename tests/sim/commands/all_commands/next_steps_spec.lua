@@ -19,7 +19,7 @@ describe("the next steps", function()
 
   -- The first command, and steps that must be among those that follow.
   local CHAINS = {
-    { "test challenges/broadcast_3e.lua --challenge 3e --nemesis partition", "test" },
+    { "test challenges/broadcast_3e.lua --challenge 3e --nemesis partition", "report" },
     { "test " .. BROKEN .. " -w broadcast --nemesis partition --time-limit 20", "shrink",
       "replay" },
     { "test challenges/kafka_5a.lua --node-count 2 --time-limit 5 --rate 50", "test", "replay" },
