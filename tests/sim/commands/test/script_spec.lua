@@ -85,7 +85,8 @@ local CASES = {
     "--time-limit 10 --availability total", 1,
     { "INVALID %S*script.lua:2: .*; availability 0.%d+ is below the required 1" } },
   { "as much availability as was asked", ECHO:format('if node.random(9) == 1 then error("no") end'),
-    "--time-limit 10 --availability 0.4 --no-strict", 0, { " VALID " } },
+    "--time-limit 10 --availability 0.4 --no-strict", 0,
+    { "Availability 0.8", " WARNING script error on n%d: %S* no%. Maelstrom would not notice" } },
 }
 
 -- Scripts that do not load, and the message.
