@@ -195,6 +195,9 @@ local ways = setmetatable({}, { __mode = "k" })
 ---@param lost table one of worst-lost of sim.checkers.set_full
 ---@return sim.LossWay
 function causes.way(run, lost)
+  if not run.journal then -- a run is judged before its probes too, when it has no journal yet
+    return find_way(run, lost)
+  end
   ways[lost] = ways[lost] or find_way(run, lost)
   return ways[lost]
 end
