@@ -268,6 +268,15 @@ function headline.overlooked(run, decision)
     finding.first({ decision.cause }, "over the limits") and "has no limits" or "overlooks this")
 end
 
+-- Whether a run fails for values that never reach a node. Their latency says nothing of speed.
+---@param decision sim.Decision
+---@return boolean
+local function is_loss(decision)
+  local cause = assert(decision.cause)
+  return cause.code == "defect" and cause.location == "workload"
+    and not finding.first(decision.findings, "late")
+end
+
 -- Returns the headline of a run that fails although the checker accepts it. A doubt is named before
 -- a missed limit, since it may be the reason for the figures.
 ---@param draft sim.Draft
@@ -276,7 +285,7 @@ end
 local function overlooked(draft)
   local decision = draft.decision
   local missed = finding.first(decision.findings, "over the limits")
-  if not missed then
+  if not missed or is_loss(decision) then
     return defects(draft)
   end
   local doubt = lists.find(decision.findings, function(found)
