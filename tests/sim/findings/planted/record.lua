@@ -1,5 +1,7 @@
 -- Takes the arguments of `test`. Fails if the run changes while each of its lines is recorded.
+--- Under `low-memory` the hook changes which allocation fails, so that run may lack its lines.
 
+local lists = require "sim.base.lists"
 local options = require "sim.options"
 local recording = require "sim.run.recording"
 local runner = require "sim.run.runner"
@@ -9,5 +11,6 @@ if recording.has_scripts(opts) then
   local plain = assert(runner.run(opts))
   local recorded = assert(recording.repeat_run(plain))
   local _, limits = recorded.world:steps()
-  os.exit(recorded.fingerprint == plain.fingerprint and limits.has_lines)
+  local low_memory = lists.find(plain.faults, function(one) return one.fault == "low-memory" end)
+  os.exit(recorded.fingerprint == plain.fingerprint and (limits.has_lines or low_memory ~= nil))
 end
