@@ -80,8 +80,8 @@ describe("--mix", function()
   end)
 
   it("runs Go beside Lua in one virtual time", function()
-    if not NODEJS or NODEJS < 18 or not GO or GO < 21 then
-      return pending("skipped: it needs Node.js 18 and Go 1.21")
+    if not NODEJS or NODEJS < 26 or not GO or GO < 21 then
+      return pending("skipped: it needs Node.js 26 and Go 1.21")
     end
     local results, ran = test(TELLER .. " --node-count 4 --mix 50%:tests/sim/programs/teller")
     assert.equal(0, ran.status, ran.err)

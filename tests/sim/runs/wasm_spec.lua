@@ -12,8 +12,8 @@ local NODEJS = tonumber(io.popen("node --version 2>/dev/null"):read("a"):match("
 describe("programs in WebAssembly", function()
   local sh = shell.open(teardown)
 
-  if not NODEJS or NODEJS < 18 or not GO or GO < 21 then
-    pending("skipped: they need Node.js 18 and Go 1.21")
+  if not NODEJS or NODEJS < 26 or not GO or GO < 21 then
+    pending("skipped: they need Node.js 26 and Go 1.21")
     return
   end
 
@@ -164,9 +164,9 @@ describe("programs in WebAssembly", function()
       return sh:run(("chmod +x %s/node*; PATH=%s:$PATH ./sim test -w echo %s"):format(sh.folder,
         sh.folder, sh:write("text.wasm", "text"))).err
     end
-    assert.equal("hearsay: programs in WebAssembly run in Node.js 18 or newer; "
-      .. "yours is version 16\n", refusal("v16.20.2"))
+    assert.equal("hearsay: programs in WebAssembly run in Node.js 26 or newer; "
+      .. "yours is version 24\n", refusal("v24.11.0"))
     assert.matches("^hearsay: programs .*; there is none here", refusal("hearsay node 0.1.0"))
-    assert.equal("hearsay: Node.js was killed\n", refusal("v18.20.4"))
+    assert.equal("hearsay: Node.js was killed\n", refusal("v26.0.0"))
   end)
 end)

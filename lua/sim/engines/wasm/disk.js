@@ -366,4 +366,11 @@ class Disk {
   }
 }
 
-module.exports = { Disk, ERRORS, File, Folder, Inode, PAGE, Refusal, refuse };
+exports.Disk = Disk;
+exports.ERRORS = ERRORS;
+exports.File = File;
+exports.Folder = Folder;
+exports.Inode = Inode;
+exports.PAGE = PAGE;
+exports.Refusal = Refusal;
+exports.refuse = refuse;

@@ -5,7 +5,7 @@ local failure = require "sim.base.failure"
 local record = require "sim.engines.record"
 local system = require "sim.base.system"
 
-local OLDEST = 18 -- the oldest supported major version of Node.js
+local OLDEST = 26 -- the oldest supported major version of Node.js
 
 local engine = record.new({
   name = "wasm", world = { wasm = true },
@@ -27,7 +27,7 @@ function engine.launcher()
   if words then
     return words
   end
-  local found = "there is none here (Debian's package is nodejs)"
+  local found = "there is none here"
   for _, name in ipairs({ "node", "nodejs" }) do
     local version = (system.run(name .. " --version") or ""):match("^v(%d+)")
     if version and tonumber(version) >= OLDEST then

@@ -2,8 +2,6 @@
 // swept, or else a line for each row. Points are the means of the seeds, and bars their confidence
 // intervals. sim.compare.page makes the `study`, and sim.compare.statistics its estimates.
 
-/// <reference lib="es2024.object" />
-/// <reference lib="es2024.collection" />
 /**
  * @typedef {{seeds: number, mean: number, ci95?: number, min: number, max: number}} Estimate
  * @typedef {{name: string, about: string, unit?: string, key: string, measure?: string,
