@@ -1,5 +1,5 @@
--- Runs every way to solve every challenge, calm and under faults, and writes their figures as tables
--- into build/variants.md: make variant-tables [SEEDS=n] [ONLY=text].
+-- Runs every way to solve every challenge, calm and under faults, and writes their figures as
+-- tables into build/variants.md: make variant-tables [SEEDS=n] [ONLY=text].
 --
 -- Each row is run with seeds 1..n without faults, as often under partitions, and for a timed
 -- challenge on a busy machine; then with each other kind of fault, and with a long outage on a slow
