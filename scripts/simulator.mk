@@ -21,7 +21,7 @@ SOURCES := $(filter-out $(patsubst %,core/sim/supervisor/tracee/%.c,$(filter-out
 # All builds with one compiler share its objects. They have no sanitizers, since those read the
 # processor's clock, which the supervisor traps.
 NATIVE = build/$(subst /,-,$(subst $(space),-,$(CC)))/native
-NATIVE_COMPILE = $(CC) -std=c11 -D_GNU_SOURCE -Icore $(WARNINGS) $(WERROR) $(CFLAGS) $(CPPFLAGS) -MMD -MP
+NATIVE_COMPILE = $(CC) -std=c23 -D_GNU_SOURCE -Icore $(WARNINGS) $(WERROR) $(CFLAGS) $(CPPFLAGS) -MMD -MP
 SUPERVISOR_OBJECTS = $(patsubst %.c,$(NATIVE)/%.o,$(filter core/sim/disk/% core/sim/supervisor/%,$(SOURCES)) \
   $(addprefix core/base/,bytes.c hash.c map.c rng.c system.c) \
   $(addprefix core/wire/,json_read.c json_write.c number.c utf8.c))
@@ -44,7 +44,7 @@ $(BUILD)/hearsay $(BUILD)/hearsay-static: $(NATIVE)/supervisor_main.o \
 endif
 
 $(NATIVE)/supervisor_main.o: core/sim/supervisor/main/main.c $(NATIVE)/core/sim/supervisor/main/main.o
-	@$(CC) -std=c11 -D_GNU_SOURCE -Icore $(CFLAGS) $(CPPFLAGS) -Dmain=supervisor_main -c -o $@ $<
+	@$(CC) -std=c23 -D_GNU_SOURCE -Icore $(CFLAGS) $(CPPFLAGS) -Dmain=supervisor_main -c -o $@ $<
 
 $(NATIVE)/%.o: %.c $(NATIVE)/options
 	@mkdir -p $(@D)
@@ -52,7 +52,7 @@ $(NATIVE)/%.o: %.c $(NATIVE)/options
 	@$(NATIVE_COMPILE) -c -o $@ $<
 
 $(NATIVE)/options: SAYS = $(NATIVE_COMPILE) $(LDFLAGS)
-$(NATIVE)/options: FORCE
+$(NATIVE)/options: FORCE | compiler
 	@$(WRITE_IF_CHANGED)
 
 # --- Real machines --------------------------------------------------------------------------------
@@ -99,7 +99,7 @@ $(BUILD)/embed: $(BUILD)/core/main/embed.o $(HOST_LIBRARY) $(BUILD)/lua.libs
 
 $(BUILD)/embedded.o: $(BUILD)/embedded.c core/main/embedded.h core/base/bundle.h
 	@$(PROGRESS)
-	@$(CC) -Icore -c -o $@ $<
+	@$(CC) -std=c23 -Icore -c -o $@ $<
 
 $(BUILD)/bundled: SAYS = $(BUNDLED)
 $(BUILD)/bundled: FORCE

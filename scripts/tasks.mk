@@ -40,10 +40,10 @@ test-lua: ## run the busted specs: Lua modules, challenges, command lines, simul
 	@$(MAKE) -s all executables
 	@scripts/isolated scripts/test $(BUILD) $(SPECS)
 
-test-page: ## look at the pages in a headless Chromium (ONLY=text); with emcc, at the playground too
+test-page: ## look at the pages in a headless Chromium (ONLY=text); after make playground, at that too
 	@scripts/deps build page
 	@$(MAKE) -s all
-	+@! command -v emcc >/dev/null || scripts/playground
+	+@[ ! -d vendor/local/emscripten ] || scripts/playground
 	@scripts/isolated python3 tests/sim/pages/main.py "$(ONLY)"
 
 # $(call specs_at,START..): the specs whose paths begin so. A start without a spec is an error.
@@ -130,11 +130,13 @@ test-checked: ## run the unit tests and the specs of C modules with a Lua that c
 	  EXCEPT='^tests/(challenges|live|node|project|sim/(commands|runs|supervisor))/' test-core
 
 SECONDS = 60
+FUZZ_BUILD = build/clang-fuzzer-no-link-address-undefined
 
 test-fuzz: ## feed each parser and the challenges hostile input (SECONDS=60 for each fuzzer; ONLY=text)
 	@scripts/deps build test ci
-	@$(MAKE) -s CC=clang SAN=fuzzer-no-link,address,undefined fuzz-programs
-	@scripts/isolated scripts/fuzz build/clang-fuzzer-no-link-address-undefined $(SECONDS)
+	@. scripts/env && $(MAKE) -s CC=clang$$llvm_suffix BUILD=$(FUZZ_BUILD) \
+	  SAN=fuzzer-no-link,address,undefined fuzz-programs
+	@scripts/isolated scripts/fuzz $(FUZZ_BUILD) $(SECONDS)
 
 fuzz-programs: $(FUZZERS)
 
@@ -244,7 +246,7 @@ test-recovery: ## disturb loaded clusters, and check that each recovers (SEEDS=2
 	@scripts/isolated ./node --lua tests/lua/protocols/recovery/main.lua
 
 test-mutants: export HEARSAY_BUILD = $(BUILD)
-test-mutants: export COMPILER = $(CC) -std=c11 $(SYSTEM) -Icore -O1
+test-mutants: export COMPILER = $(CC) -std=c23 $(SYSTEM) -Icore -O1
 test-mutants: export TEST_LINKER = $(LINK) $(TEST_LINK)
 test-mutants: export TEST_LIBRARIES = $(LIBRARY) @$(BUILD)/lua-test.libs @$(BUILD)/cmocka.libs $(SYSTEM_LIBS)
 test-mutants: ## change each condition, assignment, call and bound of the protocols, and see a test fail (ONLY=text AGAIN=1)

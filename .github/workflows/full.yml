@@ -16,13 +16,10 @@ jobs:
       options: --privileged # for the supervisor, the network namespace of the tests, and a Debian 13
     timeout-minutes: 120
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl gcc git libc6-dev make
+      - run: apt-get update && apt-get install -y --no-install-recommends binutils ca-certificates curl git libc6-dev make
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # make test-compatibility builds the last release from the history
       - run: git config --global --add safe.directory '*'
-      - uses: mamba-org/setup-micromamba@v3 # for zig, Consul and lua-language-server
-        with:
-          micromamba-binary-path: /usr/local/bin/micromamba
-          init-shell: none
+      - uses: ./.github/actions/toolchain
       - run: .ci/run full ${{ matrix.lane }}

@@ -22,8 +22,9 @@ jobs:
     steps:
       - run: >-
           apt-get update && apt-get install -y --no-install-recommends
-          bzip2 ca-certificates curl default-jre gcc git gnuplot-nox graphviz libc6-dev make
+          binutils bzip2 ca-certificates curl default-jre git gnuplot-nox graphviz libc6-dev make
       - uses: actions/checkout@v7
+      - uses: ./.github/actions/toolchain
       - name: Download Maelstrom
         working-directory: /opt
         run: |

@@ -14,8 +14,9 @@ jobs:
     environment:
       name: github-pages
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates gcc git libc6-dev make
+      - run: apt-get update && apt-get install -y --no-install-recommends binutils ca-certificates git libc6-dev make
       - uses: actions/checkout@v7
+      - uses: ./.github/actions/toolchain
       - run: make site
       - uses: actions/upload-pages-artifact@v5
         with:

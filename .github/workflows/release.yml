@@ -21,9 +21,10 @@ jobs:
     env:
       HEARSAY_CI: 1 # fail if the tests cannot be isolated
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates gcc git libc6-dev make
+      - run: apt-get update && apt-get install -y --no-install-recommends binutils ca-certificates git libc6-dev make
       - uses: actions/checkout@v7
       - run: git config --global --add safe.directory "$PWD"
+      - uses: ./.github/actions/toolchain
       - run: make test-dist
       - name: The tag is the version
         run: test "hearsay ${GITHUB_REF_NAME#v}" = "$(./sim --version)"

@@ -8,15 +8,12 @@ jobs:
       options: --privileged # for the supervisor, and the network namespace of the tests
     timeout-minutes: 90
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl gcc git libc6-dev make
+      - run: apt-get update && apt-get install -y --no-install-recommends binutils ca-certificates curl git libc6-dev make
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # make test-compatibility builds the last release from the history
       - run: git config --global --add safe.directory '*'
-      - uses: mamba-org/setup-micromamba@v3 # for zig, Consul and lua-language-server
-        with:
-          micromamba-binary-path: /usr/local/bin/micromamba
-          init-shell: none
+      - uses: ./.github/actions/toolchain
       - run: .ci/run
   arm64:
     runs-on: ubuntu-24.04-arm
@@ -27,9 +24,10 @@ jobs:
     env:
       HEARSAY_CI: 1 # fail if the tests cannot be isolated
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl gcc git libc6-dev make
+      - run: apt-get update && apt-get install -y --no-install-recommends binutils ca-certificates curl git libc6-dev make
       - uses: actions/checkout@v7
       - run: git config --global --add safe.directory '*'
+      - uses: ./.github/actions/toolchain
       - run: scripts/deps build test go readers
       - run: make test ONLY=arm64/processor
       - run: make test ONLY=tests/sim/supervisor/native/

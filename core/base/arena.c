@@ -34,8 +34,8 @@ enum {
   KEPT_BYTES = 64 << 10     /* the first ones */
 };
 
-_Static_assert((ARENA_POOLED_BYTES / ARENA_STEP_BYTES + 1) * sizeof(void *) <= FIRST_OFFSET,
-               "the lists of the pool lie before the first block");
+static_assert((ARENA_POOLED_BYTES / ARENA_STEP_BYTES + 1) * sizeof(void *) <= FIRST_OFFSET,
+              "the lists of the pool lie before the first block");
 
 struct arena_block {
   struct arena_block *next;

@@ -13,9 +13,9 @@
 #ifndef sigev_notify_thread_id
 #define sigev_notify_thread_id _sigev_un._tid
 #endif
-static _Thread_local timer_t timer;
-static _Thread_local int home = -1;     /* the processor at which the thread stays */
-static _Thread_local cpu_set_t allowed; /* before that */
+static thread_local timer_t timer;
+static thread_local int home = -1;     /* the processor at which the thread stays */
+static thread_local cpu_set_t allowed; /* before that */
 #else
 #include <sys/select.h>
 #include <sys/time.h>

@@ -17,7 +17,7 @@ enum { SUBJECT_BYTES = 900 }; /* a server hangs up after a longer line than its 
  * @treturn[2] string what is wrong with the line */
 static int envelope(lua_State *L)
 {
-  static _Thread_local struct envelope read;
+  static thread_local struct envelope read;
   struct error e;
   if (envelope_read(&read, bind_check_slice(L, 1), &e) != 0)
     return bind_push_result(L, -1, &e);

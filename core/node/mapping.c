@@ -8,7 +8,7 @@
 #include <sys/mman.h>
 #include <sys/resource.h>
 
-static _Thread_local sigjmp_buf *volatile escape; /* set during a copy from the map, else NULL */
+static thread_local sigjmp_buf *volatile escape; /* set during a copy from the map, else NULL */
 static struct sigaction earlier;
 
 /* Handles SIGBUS. The handler restores the signal mask itself, because saving the mask in sigsetjmp

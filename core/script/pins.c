@@ -26,9 +26,9 @@
 #include <string.h>
 #include <time.h>
 
-static _Thread_local unsigned next_seed;
-static _Thread_local int hash_is_pinned;
-static _Thread_local int hides_paths;
+static thread_local unsigned next_seed;
+static thread_local int hash_is_pinned;
+static thread_local int hides_paths;
 
 lua_State *pins_new_state(lua_Alloc allocate, void *ctx, unsigned hash_seed)
 {

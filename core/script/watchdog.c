@@ -41,7 +41,7 @@ struct unwinding {
   int spent_by_one, spent_by_all;
 };
 
-static _Thread_local struct {
+static thread_local struct {
   lua_State *volatile running;
   volatile sig_atomic_t seconds; /* of processor time since the code began */
   volatile sig_atomic_t silent;  /* seconds since the last call of the hook */

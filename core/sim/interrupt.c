@@ -15,9 +15,9 @@ enum { TEST_US = 100 * 1000 }; /* between two tests of a condition */
 
 static _Atomic int64_t first_us; /* when the first one came; 0: none did */
 static volatile sig_atomic_t is_terminated;
-static _Thread_local int64_t thread_deadline_us;
-static _Thread_local const _Atomic int *thread_flag;
-static _Thread_local struct condition {
+static thread_local int64_t thread_deadline_us;
+static thread_local const _Atomic int *thread_flag;
+static thread_local struct condition {
   int (*holds)(void);
   int64_t next_test_us;
   int has_held;

@@ -9,7 +9,7 @@
 
 enum { FIRST_BITS = 4, LAST_BITS = 31, SUMS_FROM_BITS = 8 };
 
-_Static_assert(1 << BUCKET_BITS == SEEN_BUCKETS, "a bucket is the upper bits of a hash");
+static_assert(1 << BUCKET_BITS == SEEN_BUCKETS, "a bucket is the upper bits of a hash");
 
 /* A value that is looked up or added. */
 struct value {

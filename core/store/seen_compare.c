@@ -53,7 +53,7 @@ enum { RANGE_BITS = 48 };
 
 #define CHECK_MASK (((uint64_t)1 << 48) - 1)
 
-_Static_assert((uint64_t)2 << RANGE_BITS == SEEN_RANGES, "a range is a 1 and a hash's upper bits");
+static_assert((uint64_t)2 << RANGE_BITS == SEEN_RANGES, "a range is a 1 and a hash's upper bits");
 
 struct bounds {
   uint64_t low, high; /* the first and the last hash */

@@ -12,8 +12,7 @@
 #if defined(__GNUC__)
 __attribute__((format(printf, 2, 3)))
 #endif
-static void
-say(struct bytes *out, const char *format, ...)
+static void say(struct bytes *out, const char *format, ...)
 {
   char text[128];
   va_list args;

@@ -191,7 +191,7 @@ static size_t random_value(struct rng *r, char *text, size_t size)
 static void model(uint64_t seed)
 {
   enum { STEPS = 3000 };
-  char(*list)[80] = malloc(STEPS * sizeof *list);
+  char (*list)[80] = malloc(STEPS * sizeof *list);
   assert_non_null(list);
   struct bytes joined = {0};
   size_t starts[STEPS];
@@ -224,6 +224,7 @@ static void model(uint64_t seed)
     size_t i = (size_t)rng_below(&r, count);
     assert_slice(seen_at(s, i), list[i]);
     assert_slice_equal(seen_since(s, i),
+                       /* NOLINTNEXTLINE(clang-analyzer-core.NullPointerArithm): it has a value */
                        (struct slice){joined.data + starts[i], joined.length - starts[i]});
     assert_slice_equal(seen_since(s, 0), bytes_slice(&joined));
   }

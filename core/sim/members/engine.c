@@ -36,7 +36,7 @@ struct engine {
   uint64_t turns;
 };
 
-static _Thread_local struct engine engines[MEMBER_GROUPS];
+static thread_local struct engine engines[MEMBER_GROUPS];
 
 static void discard(struct worker *w)
 {

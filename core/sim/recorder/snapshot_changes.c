@@ -105,12 +105,12 @@ static void compare(struct comparison *c, const struct snapshot_entry *old,
     report_value(c, new, field);
     return;
   }
-  if (new->value.type == SNAPSHOT_SET &&new->count > old->count) {
+  if (new->value.type == SNAPSHOT_SET && new->count > old->count) {
     report_added(c, new, new->count - old->count);
     return;
   }
   const struct pairs changed = changed_fields(c, old, new);
-  if (changed.count > MAX_CHANGED_FIELDS || (new->value.type == SNAPSHOT_LOG &&new->span == 1)) {
+  if (changed.count > MAX_CHANGED_FIELDS || (new->value.type == SNAPSHOT_LOG && new->span == 1)) {
     report_value(c, new, new->value.bits);
     return;
   }

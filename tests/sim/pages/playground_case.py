@@ -1,16 +1,16 @@
 """What the tests of the playground share."""
 import os
-import shutil
 import unittest
 
 from page_case import PageCase
 from runs import ROOT
 
 PAGE = os.path.join(ROOT, "build", "playground.html")
+EMSCRIPTEN = os.path.join(ROOT, "vendor", "local", "emscripten")
 SCRIPT, GRAPH = ".editor:not(.graph) .cm-content", ".graph .cm-content"
 
 
-@unittest.skipUnless(shutil.which("emcc"), "emscripten is missing; make playground installs it")
+@unittest.skipUnless(os.path.isdir(EMSCRIPTEN), "emscripten is missing; make playground installs it")
 class PlaygroundCase(PageCase):
     def open(self, fragment="", width=1280, height=900):
         self.browser.ask("POST", "/url", {"url": "about:blank"})  # another fragment loads nothing

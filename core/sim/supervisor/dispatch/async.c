@@ -26,7 +26,7 @@ static struct context {
   long
     id; /* the address of an empty page. Libraries look for a ring there, and then make the call */
   struct bytes events; /* of struct io_event */
-} * contexts;
+} *contexts;
 
 /* Returns the link to the context in the first argument, or a link to NULL. */
 static struct context **find(const struct thread *t)

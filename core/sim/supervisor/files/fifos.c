@@ -17,7 +17,7 @@ static struct fifo {
   struct content *content;
   int handle;
   struct stat real;
-} * fifos;
+} *fifos;
 
 static void release(struct fifo **at)
 {

@@ -64,8 +64,8 @@ static void set_limit(int resource, rlim_t value)
 }
 
 /* Runs in the child. Sets up the same initial state every time, and executes the program. */
-_Noreturn static void become(char **words, char **environment, const int streams[3],
-                             pid_t supervisor)
+[[noreturn]] static void become(char **words, char **environment, const int streams[3],
+                                pid_t supervisor)
 {
   sigset_t none;
   system_end_with_parent();

@@ -173,7 +173,7 @@ const struct option_row option_rows[] = {
   {.text = NULL},
 };
 
-_Static_assert(COUNT(option_rows) <= SOCK_OPTIONS, "a socket has room for all options");
+static_assert(COUNT(option_rows) <= SOCK_OPTIONS, "a socket has room for all options");
 
 const struct option_row *options_find(int level, int name)
 {

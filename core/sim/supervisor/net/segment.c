@@ -13,10 +13,7 @@ static const char *const kinds[SEGMENT_KINDS] = {"tcp_syn",   "tcp_accept", "tcp
                                                  "tcp_fin",   "tcp_ack",    "tcp_probe",
                                                  "tcp_reset", "udp",        "udp_refused"};
 
-#define FIELD(name) \
-  { \
-#name, offsetof(struct segment, name) \
-  }
+#define FIELD(name) {#name, offsetof(struct segment, name)}
 static const struct field {
   const char *name;
   size_t offset;

@@ -11,7 +11,7 @@ enum { CONTROL_BYTES = 2048 };
 /* Control messages, in the layout of cmsg(3). */
 struct control {
   size_t length;
-  _Alignas(struct cmsghdr) char bytes[CONTROL_BYTES];
+  alignas(struct cmsghdr) char bytes[CONTROL_BYTES];
 };
 
 struct control_item {

@@ -10,7 +10,7 @@
 
 #include <signal.h>
 
-#define SIGNAL_BIT(number) (UINT64_C(1) << ((number)-1))
+#define SIGNAL_BIT(number) (UINT64_C(1) << ((number) - 1))
 
 struct signal_sets {
   uint64_t pending, blocked, caught;

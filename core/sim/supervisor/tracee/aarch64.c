@@ -166,11 +166,11 @@ long processor_call_and_break(void)
 }
 
 /* The functions of the vDSO. They keep time as those of x86_64.c do, and use no stack. */
-_Static_assert(PROCESSOR_CLOCK_AT == 4096 && offsetof(struct clock, wall_offset) == 8 &&
-                 offsetof(struct clock, reads) == 16 && offsetof(struct clock, readings) == 24 &&
-                 offsetof(struct clock, wall_readings) == 32 && UPTIME == 1000000000000 &&
-                 SYS_clock_gettime == 113 && SYS_clock_getres == 114 && SYS_sched_yield == 124,
-               "the assembly has these numbers");
+static_assert(PROCESSOR_CLOCK_AT == 4096 && offsetof(struct clock, wall_offset) == 8 &&
+                offsetof(struct clock, reads) == 16 && offsetof(struct clock, readings) == 24 &&
+                offsetof(struct clock, wall_readings) == 32 && UPTIME == 1000000000000 &&
+                SYS_clock_gettime == 113 && SYS_clock_getres == 114 && SYS_sched_yield == 124,
+              "the assembly has these numbers");
 __asm__(".pushsection .rodata\n"
         ".balign 8\n"
         "guest_start:\n"

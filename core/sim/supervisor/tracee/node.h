@@ -220,8 +220,7 @@ extern struct traced_node node;
 
 /* Ends the run for a reason, such as "ran out of memory". The supervisor kills the program, and
  * waits for the next turn. */
-__attribute__((format(printf, 2, 3))) _Noreturn void node_fail(enum ending code, const char *format,
-                                                               ...);
+[[noreturn, gnu::format(printf, 2, 3)]] void node_fail(enum ending code, const char *format, ...);
 
 /* Returns `memory`, the result of an allocation. Calls node_fail if it is NULL. */
 void *node_need(void *memory);

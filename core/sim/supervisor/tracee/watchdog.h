@@ -17,6 +17,6 @@ void watchdog_start(const char *(*name_of_call)(long number));
 pid_t watchdog_wait(struct thread *t, pid_t which, int *status);
 
 /* Fails the node because a thread has run for WATCHDOG_BUSY_S seconds without a system call. */
-_Noreturn void watchdog_fail_busy(const struct thread *t);
+[[noreturn]] void watchdog_fail_busy(const struct thread *t);
 
 #endif

@@ -198,19 +198,19 @@ long processor_call_and_break(void)
  * A reading of the clock takes 1013 ns. Runtimes such as .NET repeat a measurement until it has
  * taken a microsecond, and computing takes no time. After 200 readings without a stop the thread
  * spins on the clock, and the next one yields. */
-_Static_assert(offsetof(struct clock, wall_offset) == 8 && offsetof(struct clock, reads) == 16 &&
-                 offsetof(struct clock, readings) == 24 &&
-                 offsetof(struct clock, wall_readings) == 32 && UPTIME == 1000000000000 &&
-                 SYS_sched_yield == 24 && PROCESSOR_CLOCK_AT == 4096,
-               "the assembly has these numbers");
-_Static_assert(PROCESSOR_SHORTCUTS_AT == 12288 && offsetof(struct shortcuts, saved) == 32 &&
-                 offsetof(struct shortcuts, waiters) == 80 &&
-                 offsetof(struct shortcuts, output) == 592 && SHORTCUTS_OUTPUT_BYTES == 4096 &&
-                 offsetof(struct shortcuts, short_sleeps) == 8784 && PROCESSOR_SLEEP_NS == 20000 &&
-                 offsetof(struct shortcuts, quick_reads) == 8792 && NODE_QUICK_FDS == 1024 &&
-                 SHORTCUTS_POLLS == 8 && SHARED_ADDRESS == 0x6f0000000000 &&
-                 PROCESSOR_SHORTCUTS_AT + sizeof(struct shortcuts) <= PROCESSOR_SHARED_BYTES,
-               "and these");
+static_assert(offsetof(struct clock, wall_offset) == 8 && offsetof(struct clock, reads) == 16 &&
+                offsetof(struct clock, readings) == 24 &&
+                offsetof(struct clock, wall_readings) == 32 && UPTIME == 1000000000000 &&
+                SYS_sched_yield == 24 && PROCESSOR_CLOCK_AT == 4096,
+              "the assembly has these numbers");
+static_assert(PROCESSOR_SHORTCUTS_AT == 12288 && offsetof(struct shortcuts, saved) == 32 &&
+                offsetof(struct shortcuts, waiters) == 80 &&
+                offsetof(struct shortcuts, output) == 592 && SHORTCUTS_OUTPUT_BYTES == 4096 &&
+                offsetof(struct shortcuts, short_sleeps) == 8784 && PROCESSOR_SLEEP_NS == 20000 &&
+                offsetof(struct shortcuts, quick_reads) == 8792 && NODE_QUICK_FDS == 1024 &&
+                SHORTCUTS_POLLS == 8 && SHARED_ADDRESS == 0x6f0000000000 &&
+                PROCESSOR_SHORTCUTS_AT + sizeof(struct shortcuts) <= PROCESSOR_SHARED_BYTES,
+              "and these");
 __asm__(".pushsection .rodata\n"
         "guest_start:\n"
         /* Takes the clock's id in ecx. Returns seconds in rax, and nanoseconds in rdx. */
