@@ -164,7 +164,7 @@ void system_start_ticks(void)
   event.sigev_notify_thread_id = (pid_t)syscall(SYS_gettid);
   if (timer_create(CLOCK_THREAD_CPUTIME_ID, &event, &timer) == 0)
     (void)timer_settime(timer, 0, &every_second, NULL);
-#else
+#elif !defined __EMSCRIPTEN__ /* its timers cannot interrupt a call, and keep the program alive */
   const struct itimerval every_second = {{1, 0}, {1, 0}};
   (void)setitimer(ITIMER_VIRTUAL, &every_second, NULL);
 #endif

@@ -61,7 +61,7 @@ class PlaygroundTest(PlaygroundCase):
 
     def test_runs_are_the_same_as_those_of_sim(self):
         done = subprocess.run(["node", "tests/sim/pages/bench.js", json.dumps(RUNS)], cwd=ROOT,
-                              stdout=subprocess.PIPE, check=True)
+                              stdout=subprocess.PIPE, check=True, timeout=600)
         self.assertEqual([fingerprint(*run) for run in RUNS], json.loads(done.stdout))
 
     def test_it_runs_by_itself_and_asks_for_nothing(self):
