@@ -36,7 +36,7 @@ end
 local function key()
   return table.concat({
     output("uname -m"):match("%S+"),
-    output(compiler .. " --version"):match("[^\n]+"),
+    output(compiler .. " --version"):match("[^\n]+"):gsub("^%S+ %(", "("), -- not the command's name
     "libc " .. (output("getconf GNU_LIBC_VERSION"):match("[%d.]+") or "?"),
     output("./node --version"):match("%((.-)%)"),
   }, ", ")
