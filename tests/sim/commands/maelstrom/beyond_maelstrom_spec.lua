@@ -60,8 +60,8 @@ describe("a node whose final read lacks values", function()
   it("is marked by compare, and is never the best within limits", function()
     local ran = at:run("./sim compare challenges/broadcast_3c.lua " .. RUN
       .. " --nemesis skew --limits messages=100 --seeds 1")
-    assert.matches("leaves_one_out[^\n]*INVALID", ran.out)
-    assert.matches("broadcast_3c[^\n!]*cheapest", ran.out)
+    assert.matches("leaves_one_out%.lua%s[^\n]*INVALID", ran.out) -- a long name has its own line
+    assert.matches("broadcast_3c%.lua%s[^\n!]*cheapest", ran.out)
     assert.matches(LACKS, ran.text)
   end)
 
