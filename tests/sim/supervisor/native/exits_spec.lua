@@ -77,7 +77,7 @@ describe("a server", function()
   it("has a disk if it syncs a file, whatever its name", function()
     for command, has_disk in pairs({ ["sync data.log"] = true, [":"] = false }) do
       write(("while sleep 0.5; do echo >>data.log; %s; done"):format(command))
-      local out = sh.sim("explore mine.lua --node-count 1 --seeds 1").out
+      local out = sh.sim("explore mine.lua --node-count 1 --seeds 1").out:gsub("%s+", " ")
       assert.equal(has_disk, out:find("long outage") ~= nil, out)
     end
   end)

@@ -31,7 +31,7 @@ describe("on the simulated disk", function()
   it("PostgreSQL loses a row if it retries a failed sync, and otherwise does not", function()
     for retry, status in pairs({ on = 1, off = 0 }) do
       local ran = at:run(("./sim test tests/sim/supervisor/servers/checkpoints.lua retry=%s %s")
-        :format(retry, FAILED_SYNC))
+        :format(retry, FAILED_SYNC .. " --verbose"))
       assert.equal(status, ran.status, ran.out)
       assert.matches("syncs of base/%d+/%d+ fail at n0", ran.text)
       assert.equal(status == 1, ran.text:find("1 value lost") ~= nil)

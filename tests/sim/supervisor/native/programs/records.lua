@@ -18,7 +18,7 @@ local function put(value)
 end
 
 node.on_init(function()
-  logs = assert(log.open("records"))
+  logs = assert(log.open("records", { gate = false })) -- it reports the result of its own sync
   count = #logs
 end)
 
