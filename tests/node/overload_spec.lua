@@ -7,13 +7,14 @@ local shell = dofile("tests/helpers/shell.lua")
 local REQUESTS = 50000 -- all at once; one read of the input has about a thousand
 local MAX_WAITING = 13000 -- two batches, each of a few reads
 
--- `WAIT` handles a request, and calls `work` when it has waited.
+-- `WAIT` handles a request, and calls `work` when it has waited. The work for the first step of
+-- core/node/admission.c must take well over a tick, or the node is not overloaded, and takes more.
 local SCRIPT = [[
 local node, tasks = require "hearsay", require "hearsay.tasks"
 local waiting, most, done, ticked_at, most_between_ticks = 0, 0, 0, 0, 0
 local function work()
   local sum = 0
-  for i = 1, 2000 do sum = sum + i %% 7 end
+  for i = 1, 6000 do sum = sum + i %% 7 end
   waiting, done = waiting - 1, done + 1
   if done == %d then node.log("most %%d, between ticks %%d", most, most_between_ticks) end
 end
