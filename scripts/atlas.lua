@@ -1,4 +1,4 @@
--- Runs every way to solve every challenge, calm and under faults, and writes their figures as
+-- Runs every way to solve every challenge, without and with faults, and writes their figures as
 -- tables into build/variants.md: make variant-tables [SEEDS=n] [ONLY=text].
 --
 -- Each row is run with seeds 1..n without faults, as often under partitions, and for a timed

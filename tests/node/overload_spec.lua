@@ -7,8 +7,8 @@ local shell = dofile("tests/helpers/shell.lua")
 local REQUESTS = 50000 -- all at once; one read of the input has about a thousand
 local MAX_WAITING = 13000 -- two batches, each of a few reads
 
--- `WAIT` handles a request, and calls `work` when it has waited. The work for the first step of
--- core/node/admission.c must take well over a tick, or the node is not overloaded, and takes more.
+-- `WAIT` handles a request, and calls `work` when it has waited. The work for the first 4,096
+-- requests must take well over a tick, or core/node/admission.c sees no overload and admits more.
 local SCRIPT = [[
 local node, tasks = require "hearsay", require "hearsay.tasks"
 local waiting, most, done, ticked_at, most_between_ticks = 0, 0, 0, 0, 0
