@@ -1,5 +1,6 @@
 #include "failing_calls.h"
 
+#include "fake_clock.h"
 #include "unit.h"
 
 #include <errno.h>
@@ -115,7 +116,10 @@ ssize_t __wrap_write(int fd, const void *from, size_t size)
 
 int __wrap_system_poll(struct pollfd *fds, nfds_t fd_count, int64_t timeout_us)
 {
-  return fails(CALL_POLL) ? -1 : __real_system_poll(fds, fd_count, timeout_us);
+  const int ready = fails(CALL_POLL) ? -1 : __real_system_poll(fds, fd_count, timeout_us);
+  if (ready == 0)
+    fake_clock_advance(timeout_us);
+  return ready;
 }
 
 int __wrap_pipe(int ends[2])
@@ -149,10 +153,10 @@ int __wrap_ftruncate(int fd, off_t length)
 
 int __wrap_fsync(int fd)
 {
-  const struct timespec pause = {0, 500000};
+  const struct timespec pause = {0, 1000L * syncs.delay_us};
   syncs.running++;
   syncs.begun++;
-  if (syncs.is_slow)
+  if (pause.tv_nsec > 0)
     (void)nanosleep(&pause, NULL);
   int result = fails(CALL_SYNC) ? -1 : __real_fsync(fd);
   syncs.running--;

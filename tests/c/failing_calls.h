@@ -46,7 +46,7 @@ long failing_calls_off(void);
 /* Calls of fsync: how many have begun, and how many run now. Call unit_need_wrapped_calls first. */
 extern struct syncs {
   atomic_int begun, running;
-  atomic_int is_slow; /* each takes half a millisecond more */
+  atomic_int delay_us; /* each takes that much longer; less than a second */
 } syncs;
 
 #endif

@@ -592,7 +592,7 @@ TEST_WITH(a_file_that_is_closed_is_never_synced, struct fixture *p)
   struct error e;
   struct sync_wish w = {.sync.done = note_sync};
   unit_need_wrapped_calls();
-  syncs.is_slow = 1;
+  syncs.delay_us = 500;
   for (int i = 0; i < 100; i++) {
     struct file *f = open_file(p, "log");
     int begun = syncs.begun;
@@ -605,5 +605,5 @@ TEST_WITH(a_file_that_is_closed_is_never_synced, struct fixture *p)
     storage_complete(&p->storage);
   }
   assert_int_equal(w.count, 0);
-  syncs.is_slow = 0;
+  syncs.delay_us = 0;
 }

@@ -1,51 +1,8 @@
 -- #slow
--- A real node whose input comes much faster than it can work keeps few requests in memory,
--- whatever its handlers wait for, and answers them all.
+-- A real node whose input comes much faster than it can work still reads what it needs to go on.
+-- How many requests it admits depends on the clock, so tests/c/test_overload.c checks that.
 
 local shell = dofile("tests/helpers/shell.lua")
-
-local REQUESTS = 50000 -- all at once; one read of the input has about a thousand
-local MAX_WAITING = 13000 -- two batches, each of a few reads
-
--- `WAIT` handles a request, and calls `work` when it has waited. The work for the first 4,096
--- requests must take well over a tick, or core/node/admission.c sees no overload and admits more.
-local SCRIPT = [[
-local node, tasks = require "hearsay", require "hearsay.tasks"
-local waiting, most, done, ticked_at, most_between_ticks = 0, 0, 0, 0, 0
-local function work()
-  local sum = 0
-  for i = 1, 6000 do sum = sum + i %% 7 end
-  waiting, done = waiting - 1, done + 1
-  if done == %d then node.log("most %%d, between ticks %%d", most, most_between_ticks) end
-end
-node.every(0.001, function()
-  most_between_ticks, ticked_at = math.max(most_between_ticks, done - ticked_at), done
-end)
-local lock, ready, logs = tasks.lock(), node.condition(), nil
-local group = tasks.group_commit { flush = function(items) return items end }
-local slow_group = tasks.group_commit { flush = function(items) node.sleep(0) return items end }
-node.on_init(function() logs = assert(require("hearsay.log").open("log")) end)
-node.on("put", function()
-  waiting = waiting + 1
-  most = math.max(most, waiting)
-  %s
-  return { type = "put_ok" }
-end)
-]]
-
-local WAITS = {
-  { "a group commit", "group:add(1) work()" },
-  { "a lock", "lock:run(function() if done == 0 then node.sleep(0) end work() end)" },
-  { "a group commit whose flush waits #full", "slow_group:add(1) work()" },
-  { "a group commit in a spawned task #full", "node.spawn(function() group:add(1) work() end)" },
-  { "a sleep #full", "node.sleep(0) work()" },
-  { "a timer #full", "node.after(0, work)" },
-  { "a condition #full", "node.spawn(ready.notify, ready) ready:wait() work()" },
-  { "a condition's time-out #full", "ready:wait(0.0001) work()" },
-  { "a reply that does not come #full", "node.rpc('n1', { type = 'ping' }, 0.0001) work()" },
-  -- The node takes 4 MiB during one sync, and counts 512 bytes for each task.
-  { "the disk #full", "logs:append('k', 1) assert(logs:sync()) work()", 17000 },
-}
 
 describe("an overloaded node", function()
   local sh = shell.open(teardown)
@@ -62,19 +19,6 @@ describe("an overloaded node", function()
     end
     return sh:run(("./node --data %s %s <%s"):format(sh.folder, sh:write("node.lua", script),
       sh:write("input", table.concat(lines) .. (last or ""))))
-  end
-
-  for _, wait in ipairs(WAITS) do
-    it("stays small while its handlers wait for " .. wait[1], function()
-      -- The last request keeps the node alive for the spawned tasks.
-      local ran = flood(SCRIPT:format(REQUESTS, wait[2])
-        .. 'node.on("last", function() while waiting > 0 do node.sleep(0.01) end end)',
-        REQUESTS, line('"type":"last"'))
-      local most, between_ticks = ran.err:match("most (%d+), between ticks (%d+)")
-      assert.equal(REQUESTS, select(2, ran.out:gsub("put_ok", "")), ran.err)
-      assert.is_true(tonumber(most) <= (wait[3] or MAX_WAITING), ran.err)
-      assert.is_true(tonumber(between_ticks) <= (wait[3] or MAX_WAITING), ran.err)
-    end)
   end
 
   it("with peers reads a heartbeat behind a backlog while it is still busy", function()
@@ -100,13 +44,6 @@ describe("an overloaded node", function()
         heard:notify()
       end)]], 10000, line('"type":"heartbeat"'), '"n0","n1"')
     assert.matches("heard while busy", ran.err)
-  end)
-
-  it("with peers still bounds its memory #full", function()
-    local requests = 2 * REQUESTS
-    local ran = flood(SCRIPT:format(requests, WAITS[1][2]), requests, nil, '"n0","n1"')
-    assert.equal(requests, select(2, ran.out:gsub("put_ok", "")), ran.err)
-    assert.is_true(tonumber(ran.err:match("most (%d+)")) <= 32768 + MAX_WAITING, ran.err)
   end)
 
   it("still takes input while its own tasks keep a lock busy for ever", function()
