@@ -59,7 +59,7 @@ function script_files.why_unread(script, args, read)
     return nil
   end
   local text = table.concat(args, " ")
-  local has_topology = text:find("%f[%S]topology=")
+  local has_topology = (" " .. text):find(" topology=")
   return ("%s does not read its arguments (%s); see node.parameters%s"):format(script, text,
     has_topology and ", or choose the topology message with --topology" or "")
 end

@@ -11,6 +11,7 @@ local lists = require "sim.base.lists"
 local options = require "sim.options"
 local parts = require "sim.store.parts"
 local plan = require "sim.compare.plan"
+local refuse_idle_arguments = require "sim.compare.idle_arguments"
 local rows_of = require "sim.compare.rows"
 local shared_facts = require "sim.compare.shared_facts"
 local sources = require "sim.nemesis.sources"
@@ -135,7 +136,11 @@ function runs.compare(opts, goal)
       return rows[2] and ("%s\nThis happened in the row %s"):format(why, name) or why
     end,
     on_interrupt = function(so_far) report_failures(so_far, job_of) end })
-  warn(outcomes, lists.map(planned, options.unread_arguments), lists.append({}, opts.notes))
+  local unread = lists.map(planned, options.unread_arguments)
+  if unread[1] then
+    refuse_idle_arguments(outcomes, job_of)
+  end
+  warn(outcomes, unread, lists.append({}, opts.notes))
   limits.prefer_metrics(goal, opts.cost, function(name)
     return lists.find(outcomes, function(outcome) return (outcome.measures or {})[name] end)
   end)

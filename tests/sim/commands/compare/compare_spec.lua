@@ -47,6 +47,31 @@ describe("./sim compare", function()
     assert.matches("^[^\n]*3a.lua does not read its arg[^\n]*\n[^\n]*one%-way[^\n]*\n$", ran.err)
   end)
 
+  describe("with a list of arguments for a script that reads none", function()
+    local SWEEP = " topology=line,star --node-count 4 --seeds 1 --time-limit 2"
+
+    it("shows no table, whose rows would all have run on one graph", function()
+      local ran = sh:run("./sim compare challenges/broadcast_3a.lua" .. SWEEP)
+      assert.same({ 254, "" }, { ran.status, ran.out })
+      assert.matches("no argument changed the runs of challenges/broadcast_3a.lua", ran.err)
+      assert.matches("or choose the topology message with --topology", ran.err, 1, true)
+    end)
+
+    it("keeps it as a baseline for a script that reads them", function()
+      local ran = sh:run("./sim compare --json challenges/broadcast_3a.lua "
+        .. "challenges/broadcast_3e.lua" .. SWEEP)
+      assert.equal(4, #json.decode(ran.out))
+    end)
+
+    it("compares them if a module of the script reads them", function()
+      sh:write("inner.lua", (shell.read("challenges/broadcast_3e.lua"):gsub("^#![^\n]*", "")
+        :gsub("}, %.%.%.%)", "}, table.unpack(arg))")))
+      local ran = sh:run("./sim compare --json " .. sh:write("outer.lua", 'require "inner"')
+        .. SWEEP)
+      assert.equal(2, #json.decode(ran.out), ran.err)
+    end)
+  end)
+
   it("puts scripts and topologies side by side, the cheapest first, in each form", function()
     local arguments = "challenges/broadcast_3b.lua --bin './node \"challenges/broadcast_3d.lua\"' "
       .. "--topology line --topology=total "
