@@ -35,7 +35,7 @@ if not store then
   durable.refuse_stored("counter.log")
 end
 
-gossip.start(total, { window = parameters.window })
+gossip.start(total, { window = parameters.window, durable = parameters.durable })
 
 node.on("add", { delta = "integer" }, function(msg)
   local ok, err = total:add(msg.body.delta)

@@ -29,7 +29,7 @@ if not parameters.durable then
   durable.refuse_stored("set.log")
 end
 
-gossip.start(set, { window = parameters.window })
+gossip.start(set, { window = parameters.window, durable = parameters.durable })
 
 node.on("add", { element = "any" }, function(msg)
   store:add(msg.body.element)

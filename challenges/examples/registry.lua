@@ -13,7 +13,7 @@ local map = require "hearsay.crdt.map"
 local node = require "hearsay"
 
 local services = map.new()
-gossip.start(services)
+gossip.start(services, { durable = false })
 
 local changed = node.condition()
 services:on_change(function() changed:notify() end)

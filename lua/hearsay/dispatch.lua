@@ -17,6 +17,7 @@ local dispatch = {
   handlers = {}, -- by message type
   written = {}, -- the same without the checks of their fields, for the line of an error
   types = {}, -- the same types, sorted
+  after_main_part = {}, -- functions of the library that complete the script's setup
   on_init = {}, -- functions
   unfinished_inits = {}, -- a set: the coroutines of those that have begun, and not returned
   last_on_init = nil, -- a function that runs after those
@@ -224,12 +225,26 @@ local function start(msg)
   end)
 end
 
+-- Runs the functions of after_main_part. They may load data, so what they give to node.on_init
+-- runs before the script's own functions.
+local function end_main_part()
+  local steps, later = dispatch.after_main_part, dispatch.on_init
+  dispatch.after_main_part, dispatch.on_init = {}, {}
+  for _, step in ipairs(steps) do
+    step()
+  end
+  table.move(later, 1, #later, #dispatch.on_init + 1, dispatch.on_init)
+end
+
 local function init(msg)
   local id, ids = msg.body.node_id, msg.body.node_ids
   local place = find(id, ids)
   if not place or id == "" then
     return refuse(MALFORMED, 'init: expected "node_id", a string, and "node_ids", an array of '
       .. "strings that has node_id in it")
+  end
+  if dispatch.after_main_part[1] then
+    end_main_part()
   end
   cluster.ids, cluster.peers = ids, copy_ids(ids, id)
   node.id, node.ids, node.peers = id, copy_ids(ids), copy_ids(ids, id)

@@ -17,8 +17,11 @@
 --
 -- A map has messages of its own, which hearsay.crdt.map describes.
 --
--- Survives loss, duplication, reordering, pauses and partitions. A restarted node gets back what
--- the others have heard from it. Changes that it had sent to nobody are lost.
+-- Survives loss, duplication, reordering, pauses and partitions. A node with a disk stores the
+-- replica with hearsay.durable, so its replies wait until its changes are there. A g_set and a map
+-- write only their changes, and any other replica writes its whole state. So keep a large set with
+-- removals in a map. A node without a disk gets back what the others have heard from it after a
+-- restart. Changes that it had sent to nobody are lost.
 -- @module hearsay.crdt.gossip
 
 local cluster = require "hearsay.internal.cluster"
@@ -28,6 +31,7 @@ local node = require "hearsay"
 local take_options = require "hearsay.take_options"
 
 local OPTIONS = {
+  durable = { "boolean" },
   name = { "string", default = "state" },
   window = { "number", default = 1, above = 0, finite = true },
 }
@@ -47,7 +51,9 @@ local gossip = {}
 -- @tparam[opt=1] number options.window seconds from one message of a node to the next. For a map
 --   the default is 0.1
 -- @tparam[opt="state"] string options.name type of the messages; each replica of a script needs its
---   own
+--   own. It also names the replica's file, so keep it once data is stored
+-- @tparam[opt] boolean options.durable keeps the replica on disk; default: `node.has_disk`. It has
+--   no effect if the script gives the replica to hearsay.durable itself
 -- @raise on unknown options, an option out of its range, or a map with the option `replica`
 function gossip.start(replica, options)
   expect.that("gossip.start", (type(replica) == "table" or type(replica) == "userdata")
@@ -56,11 +62,17 @@ function gossip.start(replica, options)
   local given, class = options or {}, getmetatable(replica)
   local class_name = type(class) == "table" and rawget(class, "__name")
   options = take_options("gossip.start", OPTIONS, given)
-  if class_name == "hearsay.map" then
-    if replica._replica then
-      error("gossip.start: expected a map without the option replica. Nodes and their restarts "
-        .. "must not share that name, so the library chooses it", 2)
-    end
+  local form = class_name == "hearsay.map" and "map"
+    or class_name == "hearsay.g_set" and replica.merge == class.merge and "set" or "whole"
+  if form == "map" and replica._replica then
+    error("gossip.start: expected a map without the option replica. Nodes and their restarts "
+      .. "must not share that name, so the library chooses it", 2)
+  end
+  if options.durable or node.has_disk then
+    require("hearsay.crdt.storage").attach(replica, form,
+      { name = options.name, durable = options.durable ~= false })
+  end
+  if form == "map" then
     require("hearsay.crdt.map.sync").start(replica, options.name, given.window or MAP_WINDOW)
     return
   end
@@ -74,7 +86,7 @@ function gossip.start(replica, options)
     self:make_ring()
     node.every(options.window, function() self:run_turn() end)
   end)
-  if class_name == "hearsay.g_set" and replica.merge == class.merge then
+  if form == "set" then
     self.sender = require("hearsay.crdt.elements").start(replica.elements, options.name,
       options.window, self.peers)
   else
