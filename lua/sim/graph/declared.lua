@@ -161,7 +161,8 @@ local function read_file(file, cluster, regions)
     neighbours = checks.both_ways(neighbours, ids)
   end
   return { name = file.name, path = path, parts = parts, rehearsal = rehearsal,
-    graph = { neighbours = neighbours, latencies = own and own.latencies or {} } }
+    graph = { neighbours = neighbours, latencies = own and own.latencies or {},
+      why_no_latencies = own and own.why_no_latencies } }
 end
 
 --- Reads the graph files of the scripts. Raises a failure that names a bad one.

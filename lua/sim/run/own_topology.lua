@@ -5,6 +5,7 @@ local challenges = require "sim.options.challenges"
 local declared = require "sim.graph.declared"
 local faults = require "sim.nemesis.faults"
 local find_graph_mistake = require "sim.diagnosis.graphs"
+local format = require "sim.base.format"
 local graphs = require "hearsay.internal.graph"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
@@ -86,6 +87,18 @@ function own_topology.file_with_latencies(opts, cluster)
     return nil
   end
   return file.path
+end
+
+--- Returns a note if a run has no latency at all, although the links in its graph file have fields
+--- such as "weight". The user may have meant those as latencies.
+---@param run sim.Run
+---@return string?
+function own_topology.why_no_latencies(run)
+  local file = run.cluster.graph_files[1]
+  local used = file and file.graph or run.layout.graph
+  local why = run.layout.max_latency == 0 and used and used.why_no_latencies
+  return why and format.clean(("%s has %s"):format(file and file.name or run.opts.topology, why))
+    or nil
 end
 
 --- The gossip policy of a run. Nodes under --mix may have several, so such a run has none.

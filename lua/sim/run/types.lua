@@ -111,7 +111,8 @@
 ---@field problems sim.Problem[]
 ---@field warnings sim.Warning[]
 ---@field broken table the violations of the nodes' own invariants, from world:broken
----@field leniencies string[]? notes on what might not work under Maelstrom; a stored run has none
+---@field leniencies string[]? notes on what might not work under Maelstrom, and on what the run has
+---   ignored in a graph file; a stored run has none
 ---@field reloads sim.Reload[]
 ---@field interrupted boolean? true if the run was cut short, which makes the verdict unknown
 ---@field judged_probes sim.Operation[]? recovery probes that the checker has accepted; they are not

@@ -93,6 +93,19 @@ end]])
     assert.equal(200, results.spread["all-ms"]["1"])
   end)
 
+  it("says that it has ignored its weights, if the run has no other latency", function()
+    local path, note = file("weights.csv", "source,target,weight\na,b,1\n"), 'ignored%s+"weight"'
+    local function screen(arguments)
+      return sh:run(("./sim test --time-limit 2 --store %s challenges/%s")
+        :format(quote(sh:path("store")), arguments)).out
+    end
+    assert.matches(note, screen("broadcast_3b.lua --topology " .. path))
+    assert.matches(note, screen("broadcast_3e.lua topology=" .. path))
+    local with_latency = screen("broadcast_3b.lua --latency 5 --topology " .. path)
+    assert.matches("VALID", with_latency)
+    assert.is_nil(with_latency:find(note))
+  end)
+
   it("names a line with a node that the cluster lacks", function()
     local ran = test("--node-count 3 --topology " .. file("unknown.txt", "n1 n2\nn2 n9\n"))
     assert.matches("line 2: there is no node n9; the nodes are n0, n1, n2", ran.err, 1, true)
