@@ -44,7 +44,7 @@ end
 
 --- Raises a failure if a script seems not to read its arguments, and the runs confirm that: no
 --- argument has changed any result. A module that the script requires could still read them, and a
---- script without parameters is a fair baseline for one that has some. In both cases results differ.
+--- script without parameters is a fair baseline for one that has some. Results then differ.
 ---@param outcomes table[]
 ---@param job_of fun(number: integer): sim.compare.Job
 return function(outcomes, job_of)
