@@ -1,22 +1,19 @@
 --- Refuses a comparison of arguments that the script does not read. Its table would show a tie
 --- between settings that never ran, such as a line and a grid that were both the grid.
 
+local description = require "sim.options.description"
 local failure = require "sim.base.failure"
-local format = require "sim.base.format"
 local lists = require "sim.base.lists"
-local options = require "sim.options"
+local probe = require "sim.program.probe"
 local value = require "sim.base.value"
-
-local ADVICE = "Declare them with node.parameters. For the graph of the topology message,\n"
-  .. "write --topology in place of topology=."
 
 -- Returns a text that is the same for runs that differ only in the script's arguments.
 ---@param job sim.compare.Job
 ---@param seed integer
 ---@return string
 local function setting_of(job, seed)
-  return value.text({ job.run.program.words[1], job.row.topology, job.row.condition,
-    tostring(job.run.given.mix), job.side, seed })
+  return value.text({ job.row.topology, job.row.condition, tostring(job.run.given.mix), job.side,
+    seed })
 end
 
 -- Whether each figure of `a` has the same value in `b`. Figures may be infinite, so they are not
@@ -42,27 +39,49 @@ local function result_of(outcome)
   return { outcome.verdict.mark, outcome.figures, outcome.measures or {} }
 end
 
---- Raises a failure if a script seems not to read its arguments, and the runs confirm that: no
---- argument has changed any result. A module that the script requires could still read them, and a
---- script without parameters is a fair baseline for one that has some. Results then differ.
+-- Whether there are runs that differ only in the arguments, and all such runs have the same result.
+-- A failure without faults counts as a difference, since the user must see it first.
 ---@param outcomes table[]
 ---@param job_of fun(number: integer): sim.compare.Job
-return function(outcomes, job_of)
-  local firsts, repeats = {}, {}
+---@return boolean
+local function are_all_repeated(outcomes, job_of)
+  local firsts, has_repeats = {}, false
   for i, outcome in ipairs(outcomes) do
     local job = job_of(i)
     local setting = setting_of(job, outcome.seed)
-    if not firsts[setting] then
-      firsts[setting] = outcome
-    elseif is_repeated(result_of(outcome), result_of(firsts[setting])) then
-      table.insert(repeats, job.run)
-    else
-      return
+    local first = firsts[setting]
+    if outcome.failure and job.side == "plain"
+      or first and not is_repeated(result_of(outcome), result_of(first)) then
+      return false
     end
+    firsts[setting], has_repeats = first or outcome, has_repeats or first ~= nil
   end
-  local idle = lists.find(repeats, options.unread_arguments)
-  if idle then
-    failure.raise(("no argument changed the runs of %s, so there is nothing to compare.\n%s")
-      :format(format.clean(idle.program.words[1]), ADVICE), failure.BAD_OPTIONS)
+  return has_repeats
+end
+
+-- Whether a script gives its arguments to node.parameters, which refuses an unknown one.
+---@param run sim.Description
+---@return boolean
+local function has_parameters(run)
+  local words = lists.append(description.command(run), { "no_such_parameter=1" })
+  return not probe(words, run.program.limits)
+end
+
+--- Raises a failure if no argument has changed any result, unless the script has declared those
+--- arguments: then the tie is the answer. Call it for a comparison of one simulated script. Among
+--- several, one without parameters is a baseline. And the runs of a native program can differ by
+--- the mere text of its arguments.
+---@param outcomes table[]
+---@param job_of fun(number: integer): sim.compare.Job
+return function(outcomes, job_of)
+  local first = job_of(1)
+  if not are_all_repeated(outcomes, job_of) or has_parameters(first.run) then
+    return
   end
+  local advice = "A script reads them as in: node.parameters({ window = 0.3 }, ...)"
+  if (first.row.setting or {}).topology then
+    advice = "To choose the graph of the topology message, write --topology for topology=."
+  end
+  failure.raise("no argument changed the runs, so there is nothing to compare.\n" .. advice,
+    failure.BAD_OPTIONS)
 end

@@ -136,11 +136,10 @@ function runs.compare(opts, goal)
       return rows[2] and ("%s\nThis happened in the row %s"):format(why, name) or why
     end,
     on_interrupt = function(so_far) report_failures(so_far, job_of) end })
-  local unread = lists.map(planned, options.unread_arguments)
-  if unread[1] then
+  if opts.run.engine.is_script and not opts.several.bin[2] then
     refuse_idle_arguments(outcomes, job_of)
   end
-  warn(outcomes, unread, lists.append({}, opts.notes))
+  warn(outcomes, lists.map(planned, options.unread_arguments), lists.append({}, opts.notes))
   limits.prefer_metrics(goal, opts.cost, function(name)
     return lists.find(outcomes, function(outcome) return (outcome.measures or {})[name] end)
   end)

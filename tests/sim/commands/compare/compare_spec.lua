@@ -47,28 +47,41 @@ describe("./sim compare", function()
     assert.matches("^[^\n]*3a.lua does not read its arg[^\n]*\n[^\n]*one%-way[^\n]*\n$", ran.err)
   end)
 
-  describe("with a list of arguments for a script that reads none", function()
+  describe("with a list of arguments that change nothing", function()
     local SWEEP = " topology=line,star --node-count 4 --seeds 1 --time-limit 2"
 
-    it("shows no table, whose rows would all have run on one graph", function()
-      local ran = sh:run("./sim compare challenges/broadcast_3a.lua" .. SWEEP)
-      assert.same({ 254, "" }, { ran.status, ran.out })
-      assert.matches("no argument changed the runs of challenges/broadcast_3a.lua", ran.err)
-      assert.matches("or choose the topology message with --topology", ran.err, 1, true)
+    local function ending_with(text)
+      return sh:write("idle.lua", shell.read("challenges/echo_1.lua") .. text)
+    end
+
+    local function rows_of(programs)
+      local ran = sh:run("./sim compare --json " .. programs .. SWEEP)
+      return assert(json.decode(ran.out), ran.err)
+    end
+
+    for name, text in pairs({ ["never reads them"] = "", ["has dots in a comment"] = "-- Wait...",
+      ["does not pass them on"] = 'node.parameters({ topology = "line" })' }) do
+      it("shows no table if the script " .. name, function()
+        local ran = sh:run("./sim compare " .. ending_with(text) .. SWEEP)
+        assert.same({ 254, "" }, { ran.status, ran.out })
+        assert.matches("no argument changed the runs.*write %-%-topology for topology=", ran.err)
+      end)
+    end
+
+    it("shows the tie if the script declares them, also in a module", function()
+      sh:write("inner.lua", 'require("hearsay").parameters({ topology = "" }, table.unpack(arg))')
+      assert.equal(2, #rows_of(ending_with('require "inner"')))
     end)
 
-    it("keeps it as a baseline for a script that reads them", function()
-      local ran = sh:run("./sim compare --json challenges/broadcast_3a.lua "
-        .. "challenges/broadcast_3e.lua" .. SWEEP)
-      assert.equal(4, #json.decode(ran.out))
-    end)
-
-    it("compares them if a module of the script reads them", function()
-      sh:write("inner.lua", (shell.read("challenges/broadcast_3e.lua"):gsub("^#![^\n]*", "")
-        :gsub("}, %.%.%.%)", "}, table.unpack(arg))")))
-      local ran = sh:run("./sim compare --json " .. sh:write("outer.lua", 'require "inner"')
+    it("shows an error of the script", function()
+      local ran = sh:run("./sim compare " .. ending_with('node.after(1, function() oops() end)')
         .. SWEEP)
-      assert.equal(2, #json.decode(ran.out), ran.err)
+      assert.equal(1, ran.status)
+      assert.matches("oops", ran.out)
+    end)
+
+    it("keeps such a script as a baseline for another", function()
+      assert.equal(4, #rows_of(ending_with("") .. " challenges/echo_1.lua"))
     end)
   end)
 
