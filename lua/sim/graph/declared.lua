@@ -162,7 +162,7 @@ local function read_file(file, cluster, regions)
   end
   return { name = file.name, path = path, parts = parts, rehearsal = rehearsal,
     graph = { neighbours = neighbours, latencies = own and own.latencies or {},
-      why_no_latencies = own and own.why_no_latencies } }
+      has_only_weights = own and own.has_only_weights } }
 end
 
 --- Reads the graph files of the scripts. Raises a failure that names a bad one.

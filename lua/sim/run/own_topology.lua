@@ -89,16 +89,18 @@ function own_topology.file_with_latencies(opts, cluster)
   return file.path
 end
 
---- Returns a note if a run has no latency at all, although the links in its graph file have fields
---- such as "weight". The user may have meant those as latencies.
+--- Returns a note if a run has no latency at all, although the links in its graph file have
+--- weights. The user may have meant those as latencies.
 ---@param run sim.Run
 ---@return string?
-function own_topology.why_no_latencies(run)
+function own_topology.why_no_latency(run)
   local file = run.cluster.graph_files[1]
   local used = file and file.graph or run.layout.graph
-  local why = run.layout.max_latency == 0 and used and used.why_no_latencies
-  return why and format.clean(("%s has %s"):format(file and file.name or run.opts.topology, why))
-    or nil
+  if run.layout.max_latency > 0 or not (used and used.has_only_weights) then
+    return nil
+  end
+  return format.clean(('the weights in %s are ignored. If they are latencies, call them "latency"')
+    :format(file and file.name or run.opts.topology))
 end
 
 --- The gossip policy of a run. Nodes under --mix may have several, so such a run has none.

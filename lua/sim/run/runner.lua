@@ -129,7 +129,7 @@ local function drive(run)
   diagnosis.conclude(run, message)
   run.cluster:take_notes(run.opts.nodes)
   exit_warnings.collect(run)
-  run.leniencies = lists.append(leniencies(run), { own_topology.why_no_latencies(run) })
+  run.leniencies = lists.append(leniencies(run), { own_topology.why_no_latency(run) })
   run.journal, run.drops = world:journal(), world:drops()
   run.fingerprint = run.opts.engine.is_virtual and world:fingerprint() or nil
   run.programs = provenance.programs(run)

@@ -18,7 +18,7 @@ local topology_names = require "hearsay.topology.names"
 ---@field latencies sim.graph.Edge[] the links for which the graph's file gives a latency
 ---@field warning? string what is wrong with the graph as a script's topology
 ---@field notes? string[] notes for the user on how the graph's file was interpreted
----@field why_no_latencies? string one of those notes, if the links have fields but no latencies
+---@field has_only_weights? boolean whether the file gives its links weights, but no latencies
 
 ---@class hearsay.internal.graph.Host
 ---@field read fun(path: string): string?, string? returns a file's text, or nil and an error
@@ -153,10 +153,9 @@ local function of_file(file, ids)
       return { from = id_of[edge.from], to = id_of[edge.to], latency = edge.latency }
     end)
   end
-  local note = file.latencies:note()
   return { neighbours = neighbours, latencies = latencies,
-    notes = lists.append({ file.form }, { note }),
-    why_no_latencies = not file.latencies.field and note or nil }
+    notes = lists.append({ file.form }, { file.latencies:note() }),
+    has_only_weights = file.latencies:has_only_weights() }
 end
 
 --- Returns the lower-case name of a built-in graph, given its name or its function in

@@ -126,6 +126,15 @@ function Latencies:add(from, to, place, text, field)
   self.field, self.edges[#self.edges + 1] = field, { from = from, to = to, latency = ms }
 end
 
+--- Whether the links have weights, but no latencies. networkx and Gephi store any number under that
+--- name by default.
+---@return boolean
+function Latencies:has_only_weights()
+  return not self.field and lists.find(sorted.keys(self.ignored), function(name)
+    return name:lower() == "weight"
+  end) ~= nil
+end
+
 --- Tells the user where the latencies come from, or which fields were not taken for them.
 ---@return string?
 function Latencies:note()

@@ -94,16 +94,18 @@ end]])
   end)
 
   it("says that it has ignored its weights, if the run has no other latency", function()
-    local path, note = file("weights.csv", "source,target,weight\na,b,1\n"), 'ignored%s+"weight"'
+    local path, note = file("weights.csv", "source,target,weight\na,b,1\n"), "the weights in"
     local function screen(arguments)
       return sh:run(("./sim test --time-limit 2 --store %s challenges/%s")
         :format(quote(sh:path("store")), arguments)).out
     end
     assert.matches(note, screen("broadcast_3b.lua --topology " .. path))
     assert.matches(note, screen("broadcast_3e.lua topology=" .. path))
-    local with_latency = screen("broadcast_3b.lua --latency 5 --topology " .. path)
-    assert.matches("VALID", with_latency)
-    assert.is_nil(with_latency:find(note))
+    for _, other in ipairs({ path .. " --latency 5", file("red.csv", "from,to,color\na,b,red") }) do
+      local text = screen("broadcast_3b.lua --topology " .. other)
+      assert.matches("✔ VALID", text)
+      assert.is_nil(text:find(note))
+    end
   end)
 
   it("names a line with a node that the cluster lacks", function()
