@@ -225,17 +225,6 @@ local function start(msg)
   end)
 end
 
--- Runs the functions of after_main_part. They may load data, so what they give to node.on_init
--- runs before the script's own functions.
-local function end_main_part()
-  local steps, later = dispatch.after_main_part, dispatch.on_init
-  dispatch.after_main_part, dispatch.on_init = {}, {}
-  for _, step in ipairs(steps) do
-    step()
-  end
-  table.move(later, 1, #later, #dispatch.on_init + 1, dispatch.on_init)
-end
-
 local function init(msg)
   local id, ids = msg.body.node_id, msg.body.node_ids
   local place = find(id, ids)
@@ -243,8 +232,8 @@ local function init(msg)
     return refuse(MALFORMED, 'init: expected "node_id", a string, and "node_ids", an array of '
       .. "strings that has node_id in it")
   end
-  if dispatch.after_main_part[1] then
-    end_main_part()
+  while dispatch.after_main_part[1] do
+    table.remove(dispatch.after_main_part, 1)()
   end
   cluster.ids, cluster.peers = ids, copy_ids(ids, id)
   node.id, node.ids, node.peers = id, copy_ids(ids), copy_ids(ids, id)

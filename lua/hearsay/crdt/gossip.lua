@@ -19,9 +19,10 @@
 --
 -- Survives loss, duplication, reordering, pauses and partitions. A node with a disk stores the
 -- replica with hearsay.durable, so its replies wait until its changes are there. A g_set and a map
--- write only their changes, and any other replica writes its whole state. So keep a large set with
--- removals in a map. A node without a disk gets back what the others have heard from it after a
--- restart. Changes that it had sent to nobody are lost.
+-- write only their changes, and are loaded before the script's on_init. Any other replica writes
+-- its whole state, which is merged after on_init, as if a peer had sent it. So keep a large set
+-- with removals in a map. Without a disk, a restarted node gets back what the others have heard
+-- from it. Changes that it had sent to nobody are lost.
 -- @module hearsay.crdt.gossip
 
 local cluster = require "hearsay.internal.cluster"
@@ -52,8 +53,9 @@ local gossip = {}
 --   the default is 0.1
 -- @tparam[opt="state"] string options.name type of the messages; each replica of a script needs its
 --   own. It also names the replica's file, so keep it once data is stored
--- @tparam[opt] boolean options.durable keeps the replica on disk; default: `node.has_disk`. It has
---   no effect if the script gives the replica to hearsay.durable itself
+-- @tparam[opt] boolean options.durable keeps the replica on disk. The default is `node.has_disk`
+--   for the library's types, and false for a class of your own, whose state each message would have
+--   to encode. It has no effect if the script gives the replica to hearsay.durable itself
 -- @raise on unknown options, an option out of its range, or a map with the option `replica`
 function gossip.start(replica, options)
   expect.that("gossip.start", (type(replica) == "table" or type(replica) == "userdata")
@@ -62,17 +64,14 @@ function gossip.start(replica, options)
   local given, class = options or {}, getmetatable(replica)
   local class_name = type(class) == "table" and rawget(class, "__name")
   options = take_options("gossip.start", OPTIONS, given)
-  local form = class_name == "hearsay.map" and "map"
-    or class_name == "hearsay.g_set" and replica.merge == class.merge and "set" or "whole"
-  if form == "map" and replica._replica then
-    error("gossip.start: expected a map without the option replica. Nodes and their restarts "
-      .. "must not share that name, so the library chooses it", 2)
-  end
   if options.durable or node.has_disk then
-    require("hearsay.crdt.storage").attach(replica, form,
-      { name = options.name, durable = options.durable ~= false })
+    require("hearsay.crdt.storage").attach(replica, options.name, options.durable)
   end
-  if form == "map" then
+  if class_name == "hearsay.map" then
+    if replica._replica then
+      error("gossip.start: expected a map without the option replica. Nodes and their restarts "
+        .. "must not share that name, so the library chooses it", 2)
+    end
     require("hearsay.crdt.map.sync").start(replica, options.name, given.window or MAP_WINDOW)
     return
   end
@@ -86,7 +85,7 @@ function gossip.start(replica, options)
     self:make_ring()
     node.every(options.window, function() self:run_turn() end)
   end)
-  if form == "set" then
+  if class_name == "hearsay.g_set" and replica.merge == class.merge then
     self.sender = require("hearsay.crdt.elements").start(replica.elements, options.name,
       options.window, self.peers)
   else

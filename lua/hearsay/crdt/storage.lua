@@ -9,49 +9,88 @@ local replicas = require "hearsay.crdt.replica"
 
 local storage = {}
 
---- How a replica is stored. A set and a map write their changes, and any other its whole state.
----@alias hearsay.crdt.storage.Form "set"|"map"|"whole"
+-- The library's types, and last the name that stands for any other.
+local OWN = "own"
+local TYPES = { "g_counter", "g_set", "lww_register", "map", "or_set", "pn_counter", OWN }
 
----@type hearsay.crdt.storage.Form[]
-local FORMS = { "set", "map", "whole" }
+---@param replica table
+---@return string # one of TYPES
+local function type_of(replica)
+  local class = getmetatable(replica)
+  if type(class) == "table" and rawget(class, "state") == replica.state
+    and rawget(class, "merge") == replica.merge then
+    for _, name in ipairs(TYPES) do
+      if rawget(class, "__name") == "hearsay." .. name then
+        return name
+      end
+    end
+  end
+  return OWN
+end
 
--- Each form has a file of its own, since its log cannot be read as that of another form. A message
--- type can have characters that a file's name cannot, so those are written in hexadecimal.
+-- Each type has a file of its own, so that none overwrites the state of another. A message type can
+-- have characters that a file's name cannot, so those are written in hexadecimal.
 ---@param name string the gossip's option `name`
----@param form hearsay.crdt.storage.Form
+---@param type_name string
 ---@return string
-local function file_of(name, form)
+local function file_of(name, type_name)
   local escaped = name:gsub("[^%w_]", function(char) return ("-%02x"):format(char:byte()) end)
-  return ("crdt.%s.%s.log"):format(escaped, form)
+  return ("crdt.%s.%s.log"):format(escaped, type_name)
 end
 
 -- Raises an error if an earlier start has stored the replica in a file that the script no longer
 -- opens. The node would otherwise serve an empty state beside the stored one.
 ---@param name string
 local function refuse_ignored(name)
-  for _, form in ipairs(FORMS) do
-    local file = file_of(name, form)
+  for _, type_name in ipairs(TYPES) do
+    local file = file_of(name, type_name)
     if not replicas.is_in_use[file] and dispatch.has_file(file) then
-      error(("this node has stored data in %s, which the script would ignore. Keep `durable` on "
-        .. "and the replica's type unchanged, give that file to hearsay.durable, or move it away")
-        :format(file), 0)
+      error(("this node has stored data in %s, which the script would ignore. If the script now "
+        .. "names a new file for that replica, give this one that name. Otherwise restore the "
+        .. "replica's type and `durable`, or move the file away"):format(file), 0)
     end
   end
 end
 
---- Arranges to store a replica, unless the script does that. Call it in the script's main part.
+-- Lets the function that was last given to node.on_init run before all others.
+local function run_last_init_first()
+  table.insert(dispatch.on_init, 1, table.remove(dispatch.on_init))
+end
+
+-- A state is merged after the script's on_init, where a peer's state could arrive too. So a script
+-- that rebuilds its counts there does not add them to the stored ones. A set and a map log their
+-- changes, and must be loaded before the first one.
 ---@param replica table
----@param form hearsay.crdt.storage.Form
----@param options { name: string, durable: boolean } the options of gossip.start
-function storage.attach(replica, form, options)
+---@param type_name string
+---@param file string
+local function store(replica, type_name, file)
+  local durable = require "hearsay.durable"
+  if type_name == "g_set" then
+    durable.set(file, replica.elements)
+  else
+    durable.replica(file, replica)
+  end
+  if type_name == "g_set" or type_name == "map" then
+    run_last_init_first()
+  end
+end
+
+--- Arranges to store a replica, unless the script does that. Call it in the script's main part, if
+--- the node has a disk or the script has asked for `durable`. A class of the script is stored only
+--- on request: its state may not be valid after a pause, and each message would have to encode it.
+---@param replica table
+---@param name string the gossip's option `name`
+---@param asked boolean? the gossip's option `durable`
+function storage.attach(replica, name, asked)
   table.insert(dispatch.after_main_part, function()
-    node.on_init(function() refuse_ignored(options.name) end)
-    local data = form == "set" and replica.elements or replica
-    if options.durable and not (replicas.is_stored[replica] or replicas.is_stored[data]) then
-      local durable = require "hearsay.durable"
-      local store = form == "set" and durable.set or durable.replica
-      store(file_of(options.name, form), data)
+    local type_name = type_of(replica)
+    local is_stored = replicas.is_stored[replica]
+      or type_name == "g_set" and replicas.is_stored[replica.elements]
+    if not is_stored and (asked or asked == nil and type_name ~= OWN) then
+      store(replica, type_name, file_of(name, type_name))
     end
+    node.on_init(function() refuse_ignored(name) end)
+    run_last_init_first()
   end)
 end
 

@@ -22,16 +22,17 @@
 ---
 ---Survives loss, duplication, reordering, pauses and partitions. A node with a disk stores the
 ---replica with hearsay.durable, so its replies wait until its changes are there. A g_set and a map
----write only their changes, and any other replica writes its whole state. So keep a large set with
----removals in a map. A node without a disk gets back what the others have heard from it after a
----restart. Changes that it had sent to nobody are lost.
+---write only their changes, and are loaded before the script's on_init. Any other replica writes
+---its whole state, which is merged after on_init, as if a peer had sent it. So keep a large set
+---with removals in a map. Without a disk, a restarted node gets back what the others have heard
+---from it. Changes that it had sent to nobody are lost.
 ---@class hearsay.crdt.gossip
 local gossip = {}
 
 ---@class hearsay.crdt.gossip.start.options
 ---@field window? number (default 1) seconds from one message of a node to the next. For a map the default is 0.1
 ---@field name? string (default "state") type of the messages; each replica of a script needs its own. It also names the replica's file, so keep it once data is stored
----@field durable? boolean keeps the replica on disk; default: `node.has_disk`. It has no effect if the script gives the replica to hearsay.durable itself
+---@field durable? boolean keeps the replica on disk. The default is `node.has_disk` for the library's types, and false for a class of your own, whose state each message would have to encode. It has no effect if the script gives the replica to hearsay.durable itself
 
 ---Starts to share a replica. Call in the script's main part.
 ---

@@ -31,8 +31,8 @@ local TYPES = {
   or_set = { make = new("or_set"), change = "add(7)", value = { 7 } },
   register = { make = new("lww_register"), change = "set(7)", value = 7 },
   map = { make = new("map"), change = 'put("key", 7)', value = { key = 7 } },
-  own_class = { make = MAXIMUM, change = "merge({ n = 7 })", value = 7 },
 }
+local OWN_CLASS = { make = MAXIMUM, change = "merge({ n = 7 })" }
 
 describe("the gossip of a replica", function()
   local sh = shell.open(teardown)
@@ -68,6 +68,19 @@ describe("the gossip of a replica", function()
     end)
   end
 
+  it("stores a class of the script only on request, and loads it after its setup", function()
+    assert.same({}, changed(OWN_CLASS, "gossip.start(object)"):files("n0"))
+    assert.equal(7, value_after_restart(changed(OWN_CLASS,
+      "gossip.start(object, { durable = true }) node.on_init(function() object.n = 0 end)")))
+  end)
+
+  it("does not count again what the script rebuilds at each start", function()
+    local nodes = changed({ make = new("g_counter"), change = "add(node.id, 7)" },
+      "gossip.start(object) node.on_init(function() object:add(node.id, 100) end)")
+    assert.equal(107, value_after_restart(nodes))
+    assert.equal(107, value_after_restart(nodes))
+  end)
+
   it("writes nothing without a disk, or with durable = false", function()
     assert.same({}, changed(TYPES.counter, "gossip.start(object)", false):files("n0"))
     assert.same({}, changed(TYPES.map, "gossip.start(object, { durable = false })"):files("n0"))
@@ -86,29 +99,30 @@ describe("the gossip of a replica", function()
     end)
   end
 
-  it("loads it before any on_init of the script", function()
+  it("loads a map before any on_init of the script", function()
     local nodes = changed(TYPES.map,
       'node.on_init(function() object:increment("starts") end) gossip.start(object)')
     assert.same({ key = 7, starts = 2 }, value_after_restart(nodes))
   end)
 
   it("has a file for each name, whatever its characters", function()
-    local nodes = changed(TYPES.counter, ('gossip.start(%s, { name = "a b" }) '):format(MAXIMUM)
-      .. 'gossip.start(object, { name = "a/b" })')
+    local nodes = changed(TYPES.counter, ('gossip.start(%s, { name = "a b" }) ')
+      :format(new("g_counter")) .. 'gossip.start(object, { name = "a/b" })')
     assert.equal(7, value_after_restart(nodes))
-    assert.same({ "crdt.a-20b.whole.log", "crdt.a-2fb.whole.log" }, nodes:files("n0"))
+    assert.same({ "crdt.a-20b.g_counter.log", "crdt.a-2fb.g_counter.log" }, nodes:files("n0"))
   end)
 
   it("refuses to start beside a file that a changed script would ignore", function()
     assert.matches("change_ok", run("data", TYPES.counter, "gossip.start(object)", "change"))
     for _, case in ipairs({ { TYPES.counter, "gossip.start(object, { durable = false })" },
       { TYPES.counter, 'gossip.start(object) durable.replica("own", object)' },
-      { TYPES.set, "gossip.start(object)" } }) do
+      { TYPES.register, "gossip.start(object)" } }) do
       local out = run("data", case[1], case[2], "read")
-      assert.matches("stored data in crdt.state.whole.log, which the script would ignore", out)
+      assert.matches("stored data in crdt.state.g_counter.log, which the script would ignore", out)
       assert.is_nil(out:find("read_ok"))
     end
+    assert(os.rename(sh:path("data/n0/crdt.state.g_counter.log"), sh:path("data/n0/own")))
     assert.matches('"value":7', run("data", TYPES.counter,
-      'gossip.start(object) durable.replica("crdt.state.whole.log", object)', "read"))
+      'gossip.start(object) durable.replica("own", object)', "read"))
   end)
 end)
