@@ -17,7 +17,6 @@ local dispatch = {
   handlers = {}, -- by message type
   written = {}, -- the same without the checks of their fields, for the line of an error
   types = {}, -- the same types, sorted
-  after_main_part = {}, -- functions of the library that complete the script's setup
   on_init = {}, -- functions
   unfinished_inits = {}, -- a set: the coroutines of those that have begun, and not returned
   last_on_init = nil, -- a function that runs after those
@@ -231,9 +230,6 @@ local function init(msg)
   if not place or id == "" then
     return refuse(MALFORMED, 'init: expected "node_id", a string, and "node_ids", an array of '
       .. "strings that has node_id in it")
-  end
-  while dispatch.after_main_part[1] do
-    table.remove(dispatch.after_main_part, 1)()
   end
   cluster.ids, cluster.peers = ids, copy_ids(ids, id)
   node.id, node.ids, node.peers = id, copy_ids(ids), copy_ids(ids, id)

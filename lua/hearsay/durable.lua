@@ -1,5 +1,5 @@
 --- Keeps a set or a replicated data type in a log on disk, so that it survives a kill or a power
---- failure of all nodes. hearsay.gossip and hearsay.crdt.gossip use it if the node has a disk.
+--- failure of all nodes. Our solutions use it if the node has a disk.
 --
 --     local store = durable.set("values.log", values)
 --
@@ -36,13 +36,6 @@ local ENTRY_BYTES = 64 << 10 -- max bytes of values in one entry of a set's log
 local VALUES_AT_ONCE = 100000
 
 local durable = {}
-
--- Records that a set or a replica has a file, so that hearsay.crdt.gossip gives it no second one.
----@param data any
----@param file string
-local function note_stored(data, file)
-  replicas.is_stored[data], replicas.is_in_use[tostring(file)] = true, true
-end
 
 ---@class hearsay.durable.Set
 ---@field values hearsay.seen.seen
@@ -125,7 +118,6 @@ function durable.set(file, values, insert, on_load)
   expect.main_part("durable.set")
   expect.that("durable.set", values.version, "a set of hearsay.seen; durable.replica stores a CRDT",
     values)
-  note_stored(values, file)
   local self = setmetatable({ values = values, saved = 0, is_gated = insert == nil,
     insert = insert or function(value) return values:add(value) end }, Set)
   node.on_init(function()
@@ -255,7 +247,6 @@ function durable.replica(file, replica, options)
   expect.main_part("durable.replica")
   local is_gated = take_options("durable.replica", OPTIONS, options or {}).gate
   local class = getmetatable(replica)
-  note_stored(replica, file)
   if type(class) == "table" and rawget(class, "__name") == "hearsay.map" then
     local stored = require("hearsay.crdt.map.disk").start(file, replica, is_gated)
     return stored --[[@as hearsay.durable.Replica]]
@@ -269,7 +260,7 @@ function durable.replica(file, replica, options)
     for _, entry in ipairs(self.logs:entries(KEY)) do
       local is_changed, err = replicas.merge_stored(replica, entry[2])
       dispatch.note_earlier_run()
-      if is_changed == nil and err then -- the script's own `merge` may return nothing
+      if is_changed == nil then
         error(("%s has the state of another type: %s"):format(file, err), 0)
       end
     end

@@ -17,12 +17,8 @@
 --
 -- A map has messages of its own, which hearsay.crdt.map describes.
 --
--- Survives loss, duplication, reordering, pauses and partitions. A node with a disk stores the
--- replica with hearsay.durable, so its replies wait until its changes are there. A g_set and a map
--- write only their changes, and are loaded before the script's on_init. Any other replica writes
--- its whole state, which is merged after on_init, as if a peer had sent it. So keep a large set
--- with removals in a map. Without a disk, a restarted node gets back what the others have heard
--- from it. Changes that it had sent to nobody are lost.
+-- Survives loss, duplication, reordering, pauses and partitions. A restarted node gets back what
+-- the others have heard from it. Changes that it had sent to nobody are lost.
 -- @module hearsay.crdt.gossip
 
 local cluster = require "hearsay.internal.cluster"
@@ -32,7 +28,6 @@ local node = require "hearsay"
 local take_options = require "hearsay.take_options"
 
 local OPTIONS = {
-  durable = { "boolean" },
   name = { "string", default = "state" },
   window = { "number", default = 1, above = 0, finite = true },
 }
@@ -52,10 +47,7 @@ local gossip = {}
 -- @tparam[opt=1] number options.window seconds from one message of a node to the next. For a map
 --   the default is 0.1
 -- @tparam[opt="state"] string options.name type of the messages; each replica of a script needs its
---   own. It also names the replica's file, so keep it once data is stored
--- @tparam[opt] boolean options.durable keeps the replica on disk. The default is `node.has_disk`
---   for the library's types, and false for a class of your own, whose state each message would have
---   to encode. It has no effect if the script gives the replica to hearsay.durable itself
+--   own
 -- @raise on unknown options, an option out of its range, or a map with the option `replica`
 function gossip.start(replica, options)
   expect.that("gossip.start", (type(replica) == "table" or type(replica) == "userdata")
@@ -64,9 +56,6 @@ function gossip.start(replica, options)
   local given, class = options or {}, getmetatable(replica)
   local class_name = type(class) == "table" and rawget(class, "__name")
   options = take_options("gossip.start", OPTIONS, given)
-  if options.durable or node.has_disk then
-    require("hearsay.crdt.storage").attach(replica, options.name, options.durable)
-  end
   if class_name == "hearsay.map" then
     if replica._replica then
       error("gossip.start: expected a map without the option replica. Nodes and their restarts "

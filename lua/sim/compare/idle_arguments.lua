@@ -16,17 +16,21 @@ local function setting_of(job, seed)
     seed })
 end
 
--- Whether each figure of `a` has the same value in `b`. Figures may be infinite, so they are not
--- compared as JSON.
+-- Figures may be infinite, so they are not compared as JSON.
 ---@param a any
 ---@param b any
 ---@return boolean
-local function is_repeated(a, b)
+local function is_same(a, b)
   if type(a) ~= "table" or type(b) ~= "table" then
     return a == b
   end
+  for name in pairs(b) do
+    if a[name] == nil then
+      return false
+    end
+  end
   for name, figure in pairs(a) do
-    if not is_repeated(figure, b[name]) then
+    if not is_same(figure, b[name]) then
       return false
     end
   end
@@ -40,18 +44,20 @@ local function result_of(outcome)
 end
 
 -- Whether there are runs that differ only in the arguments, and all such runs have the same result.
--- A failure without faults counts as a difference, since the user must see it first.
+-- A failure counts as a difference, since the user must see it first. The check under partitions,
+-- which the user has not asked for, can wait.
 ---@param outcomes table[]
 ---@param job_of fun(number: integer): sim.compare.Job
+---@param names_faults boolean
 ---@return boolean
-local function are_all_repeated(outcomes, job_of)
+local function are_all_repeated(outcomes, job_of, names_faults)
   local firsts, has_repeats = {}, false
   for i, outcome in ipairs(outcomes) do
     local job = job_of(i)
     local setting = setting_of(job, outcome.seed)
     local first = firsts[setting]
-    if outcome.failure and job.side == "plain"
-      or first and not is_repeated(result_of(outcome), result_of(first)) then
+    if outcome.failure and (job.side == "plain" or names_faults)
+      or first and not is_same(result_of(outcome), result_of(first)) then
       return false
     end
     firsts[setting], has_repeats = first or outcome, has_repeats or first ~= nil
@@ -73,13 +79,16 @@ end
 --- the mere text of its arguments.
 ---@param outcomes table[]
 ---@param job_of fun(number: integer): sim.compare.Job
-return function(outcomes, job_of)
+---@param names_faults boolean whether the user has chosen faults
+return function(outcomes, job_of, names_faults)
   local first = job_of(1)
-  if not are_all_repeated(outcomes, job_of) or has_parameters(first.run) then
+  local setting = first.row.setting
+  if not (setting and are_all_repeated(outcomes, job_of, names_faults))
+    or has_parameters(first.run) then
     return
   end
   local advice = "A script reads them as in: node.parameters({ window = 0.3 }, ...)"
-  if (first.row.setting or {}).topology then
+  if setting.topology then
     advice = "To choose the graph of the topology message, write --topology for topology=."
   end
   failure.raise("no argument changed the runs, so there is nothing to compare.\n" .. advice,

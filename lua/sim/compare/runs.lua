@@ -137,7 +137,7 @@ function runs.compare(opts, goal)
     end,
     on_interrupt = function(so_far) report_failures(so_far, job_of) end })
   if opts.run.engine.is_script and not opts.several.bin[2] then
-    refuse_idle_arguments(outcomes, job_of)
+    refuse_idle_arguments(outcomes, job_of, sources.is_given(opts.run))
   end
   warn(outcomes, lists.map(planned, options.unread_arguments), lists.append({}, opts.notes))
   limits.prefer_metrics(goal, opts.cost, function(name)

@@ -131,7 +131,7 @@ end
 ---@return boolean
 function Latencies:has_only_weights()
   return not self.field and lists.find(sorted.keys(self.ignored), function(name)
-    return name:lower() == "weight"
+    return name:lower():find("^weights?$")
   end) ~= nil
 end
 

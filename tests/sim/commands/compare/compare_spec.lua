@@ -80,6 +80,17 @@ describe("./sim compare", function()
       assert.matches("oops", ran.out)
     end)
 
+    it("shows a failure under the faults that the user has named", function()
+      local ran = sh:run("./sim compare --faults kill:n0@0.5-1 " .. ending_with(
+        'node.on_init(function() assert(node.now() < 0.5, "oops") end)') .. SWEEP)
+      assert.equal(1, ran.status, ran.err)
+    end)
+
+    it("sees a metric that only a later value has", function()
+      assert.equal(2, #rows_of(ending_with(
+        'if ... == "topology=star" then node.on_init(function() node.measure("x", 1) end) end')))
+    end)
+
     it("keeps such a script as a baseline for another", function()
       assert.equal(4, #rows_of(ending_with("") .. " challenges/echo_1.lua"))
     end)
