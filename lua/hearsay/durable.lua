@@ -118,6 +118,7 @@ function durable.set(file, values, insert, on_load)
   expect.main_part("durable.set")
   expect.that("durable.set", values.version, "a set of hearsay.seen; durable.replica stores a CRDT",
     values)
+  replicas.is_stored[values] = true
   local self = setmetatable({ values = values, saved = 0, is_gated = insert == nil,
     insert = insert or function(value) return values:add(value) end }, Set)
   node.on_init(function()
@@ -247,6 +248,7 @@ function durable.replica(file, replica, options)
   expect.main_part("durable.replica")
   local is_gated = take_options("durable.replica", OPTIONS, options or {}).gate
   local class = getmetatable(replica)
+  replicas.is_stored[replica] = true
   if type(class) == "table" and rawget(class, "__name") == "hearsay.map" then
     local stored = require("hearsay.crdt.map.disk").start(file, replica, is_gated)
     return stored --[[@as hearsay.durable.Replica]]
@@ -260,7 +262,7 @@ function durable.replica(file, replica, options)
     for _, entry in ipairs(self.logs:entries(KEY)) do
       local is_changed, err = replicas.merge_stored(replica, entry[2])
       dispatch.note_earlier_run()
-      if is_changed == nil then
+      if is_changed == nil and err then -- the script's own `merge` may return nothing
         error(("%s has the state of another type: %s"):format(file, err), 0)
       end
     end

@@ -72,7 +72,7 @@ files.internal = {
   "raft.background", "raft.setup", "raft.log_migration", "raft.snapshot_migration",
   "raft.checkpoints", "raft.stamps", "raft.verdict",
   "crdt.changes", "crdt.delta", "crdt.elements", "crdt.names", "crdt.replica", "crdt.states",
-  "crdt.write_time",
+  "crdt.storage", "crdt.write_time",
   "gossip.graph", "gossip.mismatch", "gossip.policies", "gossip.reconcile",
   "gossip.live_graph", "gossip.own_graph", "gossip.start", "gossip.storage",
 }

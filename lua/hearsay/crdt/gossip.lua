@@ -18,7 +18,9 @@
 -- A map has messages of its own, which hearsay.crdt.map describes.
 --
 -- Survives loss, duplication, reordering, pauses and partitions. A restarted node gets back what
--- the others have heard from it. Changes that it had sent to nobody are lost.
+-- the others have heard from it. Changes that it had sent to nobody are lost, and so is all data
+-- if all nodes restart. So a real node with a disk starts only if the script gives the replica to
+-- hearsay.durable, or passes `durable = false`.
 -- @module hearsay.crdt.gossip
 
 local cluster = require "hearsay.internal.cluster"
@@ -28,6 +30,7 @@ local node = require "hearsay"
 local take_options = require "hearsay.take_options"
 
 local OPTIONS = {
+  durable = { "boolean" },
   name = { "string", default = "state" },
   window = { "number", default = 1, above = 0, finite = true },
 }
@@ -48,6 +51,8 @@ local gossip = {}
 --   the default is 0.1
 -- @tparam[opt="state"] string options.name type of the messages; each replica of a script needs its
 --   own
+-- @tparam[opt] boolean options.durable whether hearsay.durable must store the replica; default:
+--   `node.has_disk`. Pass false if its data may be lost, or if the script stores it in another way
 -- @raise on unknown options, an option out of its range, or a map with the option `replica`
 function gossip.start(replica, options)
   expect.that("gossip.start", (type(replica) == "table" or type(replica) == "userdata")
@@ -56,6 +61,9 @@ function gossip.start(replica, options)
   local given, class = options or {}, getmetatable(replica)
   local class_name = type(class) == "table" and rawget(class, "__name")
   options = take_options("gossip.start", OPTIONS, given)
+  if options.durable or options.durable == nil and node.has_disk then
+    require("hearsay.crdt.storage").expect(replica, class_name, options.durable)
+  end
   if class_name == "hearsay.map" then
     if replica._replica then
       error("gossip.start: expected a map without the option replica. Nodes and their restarts "

@@ -16,6 +16,9 @@ local replica = {
   --- Merges of states that are stored elsewhere do not count.
   ---@type table<table, integer?>
   own_changes = setmetatable({}, { __mode = "k" }),
+  --- The replicas and seen-sets that hearsay.durable stores.
+  ---@type table<any, true?>
+  is_stored = setmetatable({}, { __mode = "k" }),
 }
 
 local NAME_BITS = 48

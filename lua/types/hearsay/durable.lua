@@ -2,7 +2,7 @@
 -- Written by `make docs`.
 
 ---Keeps a set or a replicated data type in a log on disk, so that it survives a kill or a power
----failure of all nodes. hearsay.gossip and hearsay.crdt.gossip use it if the node has a disk.
+---failure of all nodes. Our solutions use it if the node has a disk.
 ---
 ---    local store = durable.set("values.log", values)
 ---

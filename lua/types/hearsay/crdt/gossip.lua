@@ -20,19 +20,17 @@
 ---
 ---A map has messages of its own, which hearsay.crdt.map describes.
 ---
----Survives loss, duplication, reordering, pauses and partitions. A node with a disk stores the
----replica with hearsay.durable, so its replies wait until its changes are there. A g_set and a map
----write only their changes, and are loaded before the script's on_init. Any other replica writes
----its whole state, which is merged after on_init, as if a peer had sent it. So keep a large set
----with removals in a map. Without a disk, a restarted node gets back what the others have heard
----from it. Changes that it had sent to nobody are lost.
+---Survives loss, duplication, reordering, pauses and partitions. A restarted node gets back what
+---the others have heard from it. Changes that it had sent to nobody are lost, and so is all data
+---if all nodes restart. So a real node with a disk starts only if the script gives the replica to
+---hearsay.durable, or passes `durable = false`.
 ---@class hearsay.crdt.gossip
 local gossip = {}
 
 ---@class hearsay.crdt.gossip.start.options
 ---@field window? number (default 1) seconds from one message of a node to the next. For a map the default is 0.1
----@field name? string (default "state") type of the messages; each replica of a script needs its own. It also names the replica's file, so keep it once data is stored
----@field durable? boolean keeps the replica on disk. The default is `node.has_disk` for the library's types, and false for a class of your own, whose state each message would have to encode. It has no effect if the script gives the replica to hearsay.durable itself
+---@field name? string (default "state") type of the messages; each replica of a script needs its own
+---@field durable? boolean whether hearsay.durable must store the replica; default: `node.has_disk`. Pass false if its data may be lost, or if the script stores it in another way
 
 ---Starts to share a replica. Call in the script's main part.
 ---

@@ -19,9 +19,9 @@
 ---    end)
 ---
 ---Every node reads and changes its own copy without waiting. A node sees a change only together
----with all changes that its writer had seen (causal consistency). If the node has a disk,
----hearsay.crdt.gossip keeps the map there, and replies wait for its changes. A node without a disk
----starts empty, and may show an older state than before its restart until it has caught up.
+---with all changes that its writer had seen (causal consistency). To keep the map on disk, give it
+---to `durable.replica`, and replies wait until its changes are there. A node without a disk starts
+---empty, and may show an older state than before its restart until it has caught up.
 ---
 ---**Concurrent changes.** The first write decides the kind of a key, until the key is removed.
 ---

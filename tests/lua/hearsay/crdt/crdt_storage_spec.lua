@@ -1,4 +1,4 @@
--- On a node with a disk, crdt.gossip stores its replica, unless the script does or says no.
+-- A real node with a disk gossips no replica that it would lose, unless its script allows that.
 
 local shell = dofile("tests/helpers/shell.lua")
 local testing = require "hearsay.testing"
@@ -8,9 +8,9 @@ local durable, gossip = require "hearsay.durable", require "hearsay.crdt.gossip"
 local node = require "hearsay"
 local object = %s
 %s
-node.on("change", function()
+node.on("add", function()
   object:%s
-  return { type = "change_ok" }
+  return { type = "add_ok" }
 end)
 node.on("read", function() return { type = "read_ok", value = object:value() } end)
 ]]
@@ -19,110 +19,65 @@ local function new(name)
   return ('require("hearsay.crdt.%s").new()'):format(name)
 end
 
--- Its `merge` returns nothing.
-local MAXIMUM = [[{ n = 0, state = function(self) return { n = self.n } end,
-  merge = function(self, state) self.n = math.max(self.n, state.n) end,
-  value = function(self) return self.n end }]]
-
-local TYPES = {
-  counter = { make = new("g_counter"), change = "add(7)", value = 7 },
-  pn_counter = { make = new("pn_counter"), change = "add(-7)", value = -7 },
-  set = { make = new("g_set"), change = "add(7)", value = { 7 } },
-  or_set = { make = new("or_set"), change = "add(7)", value = { 7 } },
-  register = { make = new("lww_register"), change = "set(7)", value = 7 },
-  map = { make = new("map"), change = 'put("key", 7)', value = { key = 7 } },
-}
-local OWN_CLASS = { make = MAXIMUM, change = "merge({ n = 7 })" }
+local COUNTER = { make = new("g_counter"), change = "add(7)" }
+local SET = { make = new("g_set"), change = "add(7)" }
+local MAP = { make = new("map"), change = 'put("key", 7)' }
+local OWN_CLASS = { change = "merge({ n = 7 })", make = [[{ n = 0,
+  state = function(self) return { n = self.n } end, value = function(self) return self.n end,
+  merge = function(self, state) self.n = math.max(self.n, state.n) end }]] } -- it returns nothing
 
 describe("the gossip of a replica", function()
   local sh = shell.open(teardown)
+  local DISK = "--data " .. sh:path("data")
+
+  before_each(function() sh:run("rm -rf " .. sh:path("data")) end)
 
   local function write(kind, setup)
     return sh:write("node.lua", SCRIPT:format(kind.make, setup, kind.change))
   end
 
-  local function changed(kind, setup, has_disk)
-    local nodes = testing.start(write(kind, setup), { nodes = 2, disk = has_disk ~= false })
-    nodes:isolate("n0")
-    assert.equal("change_ok", nodes:ask("n0", { type = "change" }).type)
-    return nodes
-  end
-
-  local function value_after_restart(nodes)
-    nodes:restart("n0")
-    return nodes:ask("n0", { type = "read" }).value
-  end
-
-  -- Runs a real node with one request, on a data folder that outlasts it.
-  local function run(folder, kind, setup, request)
+  -- Runs a real node with one request, and returns its replies.
+  local function run(options, script, request)
     local line = '{"src":"c1","dest":"n0","body":{%s}}\n'
     local input = line:format('"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0"]')
       .. line:format(('"type":"%s","msg_id":2'):format(request))
-    return sh:run(("./node --data %s/%s %s <%s"):format(sh.folder, folder, write(kind, setup),
-      sh:write("input", input))).out
+    return sh:run(("./node %s %s <%s"):format(options, script, sh:write("input", input))).out
   end
 
-  for name, kind in pairs(TYPES) do
-    it("keeps a change that no peer has seen, in a " .. name, function()
-      assert.same(kind.value, value_after_restart(changed(kind, "gossip.start(object)")))
+  for name, kind in pairs({ counter = COUNTER, set = SET, map = MAP, class = OWN_CLASS }) do
+    it("acknowledges no change of a " .. name .. " that is only in memory", function()
+      local out = run(DISK, write(kind, "gossip.start(object)"), "add")
+      assert.matches("node.lua:%d: gossip.start: a restart would lose this replica", out)
+      assert.is_nil(out:find("add_ok"))
+    end)
+
+    it("keeps a " .. name .. " after the call that the error names", function()
+      local script = write(kind, 'gossip.start(object) durable.replica("state.log", object)')
+      assert.matches("add_ok", run(DISK, script, "add"))
+      assert.matches('"value":[^,]*7', run(DISK, script, "read"))
     end)
   end
 
-  it("stores a class of the script only on request, and loads it after its setup", function()
-    assert.same({}, changed(OWN_CLASS, "gossip.start(object)"):files("n0"))
-    assert.equal(7, value_after_restart(changed(OWN_CLASS,
-      "gossip.start(object, { durable = true }) node.on_init(function() object.n = 0 end)")))
+  it("accepts a set whose elements are stored", function()
+    assert.matches("add_ok", run(DISK,
+      write(SET, 'durable.set("set.log", object.elements) gossip.start(object)'), "add"))
   end)
 
-  it("does not count again what the script rebuilds at each start", function()
-    local nodes = changed({ make = new("g_counter"), change = "add(node.id, 7)" },
-      "gossip.start(object) node.on_init(function() object:add(node.id, 100) end)")
-    assert.equal(107, value_after_restart(nodes))
-    assert.equal(107, value_after_restart(nodes))
+  it("stays in memory without a disk, or with durable = false", function()
+    assert.matches("add_ok", run("", write(COUNTER, "gossip.start(object)"), "add"))
+    assert.matches("add_ok",
+      run(DISK, write(COUNTER, "gossip.start(object, { durable = false })"), "add"))
   end)
 
-  it("writes nothing without a disk, or with durable = false", function()
-    assert.same({}, changed(TYPES.counter, "gossip.start(object)", false):files("n0"))
-    assert.same({}, changed(TYPES.map, "gossip.start(object, { durable = false })"):files("n0"))
+  it("starts in a simulation, which says what real nodes need #simulator", function()
+    local ran = sh:run(("./sim test -w g-counter --disk --time-limit 1 --store %s %s")
+      :format(sh:path("store"), write(COUNTER, "gossip.start(object)")))
+    assert.matches("Note: the replica at%s+%S*node.lua:4%s+is%s+only%s+in%s+memory", ran.out)
   end)
 
-  for name, case in pairs({
-    ["before"] = { TYPES.map, 'durable.replica("own", object) gossip.start(object)' },
-    ["afterwards"] = { TYPES.counter, 'gossip.start(object) durable.replica("own", object)' },
-    ["as a set"] = { TYPES.set, 'gossip.start(object) durable.set("own", object.elements)' },
-    ["as a replica"] = { TYPES.set, 'gossip.start(object) durable.replica("own", object)' },
-  }) do
-    it("opens no second file if the script stores it " .. name, function()
-      local nodes = changed(table.unpack(case))
-      assert.same(case[1].value, value_after_restart(nodes))
-      assert.same({ "own" }, nodes:files("n0"))
-    end)
-  end
-
-  it("loads a map before any on_init of the script", function()
-    local nodes = changed(TYPES.map,
-      'node.on_init(function() object:increment("starts") end) gossip.start(object)')
-    assert.same({ key = 7, starts = 2 }, value_after_restart(nodes))
-  end)
-
-  it("has a file for each name, whatever its characters", function()
-    local nodes = changed(TYPES.counter, ('gossip.start(%s, { name = "a b" }) ')
-      :format(new("g_counter")) .. 'gossip.start(object, { name = "a/b" })')
-    assert.equal(7, value_after_restart(nodes))
-    assert.same({ "crdt.a-20b.g_counter.log", "crdt.a-2fb.g_counter.log" }, nodes:files("n0"))
-  end)
-
-  it("refuses to start beside a file that a changed script would ignore", function()
-    assert.matches("change_ok", run("data", TYPES.counter, "gossip.start(object)", "change"))
-    for _, case in ipairs({ { TYPES.counter, "gossip.start(object, { durable = false })" },
-      { TYPES.counter, 'gossip.start(object) durable.replica("own", object)' },
-      { TYPES.register, "gossip.start(object)" } }) do
-      local out = run("data", case[1], case[2], "read")
-      assert.matches("stored data in crdt.state.g_counter.log, which the script would ignore", out)
-      assert.is_nil(out:find("read_ok"))
-    end
-    assert(os.rename(sh:path("data/n0/crdt.state.g_counter.log"), sh:path("data/n0/own")))
-    assert.matches('"value":7', run("data", TYPES.counter,
-      'gossip.start(object) durable.replica("own", object)', "read"))
+  it("does not start there if the script demands a store that it lacks", function()
+    assert.error_matches(function()
+      testing.start(write(COUNTER, "gossip.start(object, { durable = true })"))
+    end, "a restart would lose this replica")
   end)
 end)

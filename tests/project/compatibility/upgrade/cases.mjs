@@ -43,7 +43,7 @@ export const CASES = [
   }),
   row("crdt pn_counter", counter(-1), "challenges/pn_counter.lua window=0.1"),
   row("crdt g_set", set, "challenges/g_set.lua window=0.1", { isQuick, goesQuiet }),
-  row("crdt or_set", set, `${OWN}/or_set.lua`),
+  row("crdt or_set", set, `${OWN}/or_set.lua`, { isDurable }),
   row("map cart", cart, "challenges/examples/cart.lua", { isQuick, isDurable }),
   row("map registry", registry, "challenges/examples/registry.lua", { isQuick }),
   row("swim", members, `${OWN}/members.lua`, { isQuick }),

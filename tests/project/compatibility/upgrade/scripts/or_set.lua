@@ -4,10 +4,12 @@ local node = require "hearsay"
 local or_set = require "hearsay.crdt.or_set"
 
 local set = or_set.new()
+local store = require("hearsay.durable").replica("set.log", set)
 gossip.start(set, { window = 0.1 })
 
 node.on("add", function(msg)
   set:add(msg.body.element)
+  store:save()
   return { type = "add_ok" }
 end)
 
