@@ -13,6 +13,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 enum {
   REQUESTS = 50'000,    /* all at once; one read of the input has about a thousand */

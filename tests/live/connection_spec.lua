@@ -205,12 +205,15 @@ describe("the connection to NATS", function()
 
   it("waits for a server with TLS at max_connections", function()
     local cluster = machines.cluster("packed", { nodes = 1, program = ECHO,
-      server = ("-js -sd %s -c %s"):format(sh:path("packed/js"),
+      server = ("-D -js -sd %s -c %s"):format(sh:path("packed/js"),
         sh:write("packed.conf", "max_connections: 4")) .. TLS })
     cluster.prefix = "NATS_URL=tls://localhost:" .. cluster.server.port
     cluster:boot("a", CA):said(" runs\n") -- the host and its services have two connections each
+    -- Ask the server's log, since a client of ours could take the places of the services.
     lab.await("a full server", function()
-      return sh:run(cluster.prefix .. " ./live status" .. CA).status == 255
+      local log = sh:read("packed/log")
+      local opened = select(2, log:gsub("TLS handshake complete", ""))
+      return opened - select(2, log:gsub("Client connection closed", "")) == 4
     end)
     for _ = 1, 10 do -- the server's refusal races with the handshake
       assert.matches("max_connections", sh:run(cluster.prefix .. " ./live status" .. CA).err)
