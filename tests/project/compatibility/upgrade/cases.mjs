@@ -5,10 +5,11 @@
 //     goesQuiet      without writes the nodes send nothing, so confirmations were understood
 //     needsHosts     it runs only over NATS
 //     cannotRestart  it refuses a disk. On pipes, the cluster is mixed from its start, and stays so
+//     wasInMemory    the old script does not store its CRDT, so the changelog gives it --no-disk
 import * as workloads from "./workloads.mjs";
 
 const { broadcast, cart, counter, kafka, kv, list, members, registers, registry, set } = workloads;
-const [isQuick, isDurable, goesQuiet, needsHosts, cannotRestart] = Array(5).fill(true);
+const [isQuick, isDurable, goesQuiet, needsHosts, cannotRestart, wasInMemory] = Array(6).fill(true);
 
 const GOSSIP = "challenges/broadcast_3e.lua window=0.2";
 const RAFT = "durable=true snapshot=5 limit=1000";
@@ -41,10 +42,10 @@ export const CASES = [
     isQuick,
     isDurable,
   }),
-  row("crdt pn_counter", counter(-1), "challenges/pn_counter.lua window=0.1"),
-  row("crdt g_set", set, "challenges/g_set.lua window=0.1", { isQuick, goesQuiet }),
+  row("crdt pn_counter", counter(-1), "challenges/pn_counter.lua window=0.1", { wasInMemory }),
+  row("crdt g_set", set, "challenges/g_set.lua window=0.1", { isQuick, goesQuiet, wasInMemory }),
   row("crdt or_set", set, `${OWN}/or_set.lua`, { isDurable }),
   row("map cart", cart, "challenges/examples/cart.lua", { isQuick, isDurable }),
-  row("map registry", registry, "challenges/examples/registry.lua", { isQuick }),
+  row("map registry", registry, "challenges/examples/registry.lua", { isQuick, wasInMemory }),
   row("swim", members, `${OWN}/members.lua`, { isQuick }),
 ];

@@ -47,7 +47,8 @@ function runsOf(subject) {
 
 function program(subject, tree, scripts) {
   const [script, ...parameters] = subject.words;
-  const options = subject.cannotRestart && tree === NEW ? ["--no-disk"] : [];
+  const refusesDisk = subject.cannotRestart || (subject.wasInMemory && scripts === OLD);
+  const options = refusesDisk && tree === NEW ? ["--no-disk"] : [];
   const file = `${isShipped(subject) ? scripts : NEW}/${script}`;
   return { tree, words: [...options, file, ...parameters] };
 }
