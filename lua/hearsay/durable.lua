@@ -163,7 +163,8 @@ end
 -- The key of a private table in each Replica, which tracks how much has reached the disk. In that
 -- table, `appends` counts the states appended to the log, `synced` is the latest state known to be
 -- on disk, and `synced_appends` is the value of `appends` for that state. `local_version` is the
--- replica's count of its own changes when its state was last appended.
+-- replica's count of its own changes when its state was last appended. `was_changed_early` says
+-- that the script changed the replica before it was loaded, so that state is not all on disk.
 local PROGRESS <const> = "hearsay.progress"
 
 ---@class hearsay.durable.Replica
@@ -211,6 +212,7 @@ local function append_state(self)
   local text = json.encode(self.replica:state(), true)
   if text ~= self.text then
     local is_as_loaded = self.text == nil and text == progress.synced
+      and not progress.was_changed_early
     self.logs:retain(KEY, assert(self.logs:append(KEY, json.raw(text))))
     self.text, progress.appends = text, progress.appends + 1
     if must_hold and not is_as_loaded then
@@ -259,7 +261,9 @@ function durable.replica(file, replica, options)
   replicas.synced_text[replica] = function() return progress.synced end
   node.on_init(function()
     self.logs = assert(log.open(file, { gate = false }))
-    for _, entry in ipairs(self.logs:entries(KEY)) do
+    progress.was_changed_early = (local_version(replica) or 0) > 0
+    -- A state and its entry add levels to the deepest element, which `entries` would refuse.
+    for _, entry in ipairs(assert(json.decode(json.encode((self.logs:read(KEY))), false, true))) do
       local is_changed, err = replicas.merge_stored(replica, entry[2])
       dispatch.note_earlier_run()
       if is_changed == nil and err then -- the script's own `merge` may return nothing

@@ -58,6 +58,23 @@ describe("the gossip of a replica", function()
     end)
   end
 
+  it("loads an or_set whose element is nested as deeply as allowed", function()
+    local script = write({ make = new("or_set"), change = "add(deep)" },
+      'local deep = 7 for _ = 1, 124 do deep = { deep } end durable.replica("state.log", object)')
+    assert.matches("add_ok", run(DISK, script, "add"))
+    assert.matches("add_ok", run(DISK, script, "add"))
+  end)
+
+  it("shows no change from before the load that a power failure would lose", function()
+    local nodes = testing.start(write(COUNTER,
+      'node.on_init(function() object:add(1) end) durable.replica("state.log", object)'),
+      { sync_time = 0.01 })
+    assert.equal(1, nodes:ask("n0", { type = "read" }).value)
+    nodes:kill("n0")
+    nodes:start("n0")
+    assert.equal(2, nodes:ask("n0", { type = "read" }).value)
+  end)
+
   it("accepts a set whose elements are stored", function()
     assert.matches("add_ok", run(DISK,
       write(SET, 'durable.set("set.log", object.elements) gossip.start(object)'), "add"))
