@@ -47,6 +47,12 @@ int bind_push_decoded(lua_State *L, struct slice items)
   return value_decode(L, bind_check_slice(L, -1), 0, &e) == 0 ? 1 : luaL_error(L, "%s", e.text);
 }
 
+void bind_check_node(lua_State *L)
+{
+  if (state_data(L)->owner == NULL)
+    luaL_error(L, "there is no node here: run the script as a node, or in the simulator");
+}
+
 struct slice bind_check_slice(lua_State *L, int argument)
 {
   struct slice s;

@@ -42,8 +42,6 @@ int bind_gate(lua_State *L)
                                        {"note_read", note_read},
                                        {"added_version", bind_added_version},
                                        {NULL, NULL}};
-  if (node_of(L) == NULL)
-    return luaL_error(L, "there is no node here: run the script as a node, or in the simulator");
   luaL_newlib(L, functions);
   return 1;
 }

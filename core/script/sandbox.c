@@ -133,7 +133,7 @@ static int set_metatable(lua_State *L)
   return wrap_call_original(L);
 }
 
-/* Hides the metatable with which hearsay.dispatch watches a table for typos. */
+/* Hides the metatable with which hearsay.internal.watch watches a table for typos. */
 static int get_metatable(lua_State *L)
 {
   if (lua_istable(L, 1) && luaL_getmetafield(L, 1, "__hearsay_watch") != LUA_TNIL) {

@@ -44,7 +44,6 @@
 -- - Nodes keep contacting the neighbours that they lost, so the graph reconnects after a partition.
 
 local cluster = require "hearsay.internal.cluster"
-local dispatch = require "hearsay.dispatch"
 local json = require "hearsay.json"
 local node = require "hearsay"
 local own = require "hearsay.internal.own"
@@ -136,7 +135,7 @@ end
 ---@param id any
 ---@return boolean
 local function is_peer(id)
-  return type(id) == "string" and id ~= node.id and dispatch.place_of(id) ~= nil
+  return type(id) == "string" and id ~= node.id and cluster.place_of(id) ~= nil
 end
 
 -- Adds an id to the passive view, unless it is a neighbour. If the view is full, this evicts an id
@@ -276,7 +275,7 @@ end
 -- contact that has not joined yet refuses, because the two nodes would form a separate graph.
 ---@param self hearsay.membership.View
 local function join(self)
-  local place, options = dispatch.place_of(node.id), self.options
+  local place, options = cluster.place_of(node.id), self.options
   self.has_joined = place == 1
   if place == 1 and options.active < CONNECTED and #cluster.peers > options.active then
     node.log("hearsay: warning with active = %s the views of hearsay.membership split into rings "

@@ -55,8 +55,8 @@
 -- - A node pings a suspect itself before it declares it dead. As in Lifeguard (Dadgar, Phillips,
 --   Currey, 2018), the ping tells the suspect about the suspicion, so the ack can refute it.
 
+local call_back = require "hearsay.internal.call_back"
 local cluster = require "hearsay.internal.cluster"
-local dispatch = require "hearsay.dispatch"
 local errors = require "hearsay.errors"
 local expect = require "hearsay.internal.expect"
 local flow = require "hearsay.flow"
@@ -181,10 +181,10 @@ local function learn(self, news)
     node.spawn(declare_dead_later, self, news)
   end
   for _, listener in ipairs(news.state ~= old.state and self.listeners or {}) do
-    dispatch.call_back(listener, id, news.state)
+    call_back(listener, id, news.state)
   end
   for _, listener in ipairs(news.metadata ~= old.metadata and metadata_listeners or {}) do
-    dispatch.call_back(listener, id, self:metadata(id))
+    call_back(listener, id, self:metadata(id))
   end
 end
 
@@ -197,7 +197,7 @@ end
 ---@param id any
 ---@return boolean
 local function is_member(id)
-  return type(id) == "string" and dispatch.place_of(id) ~= nil
+  return type(id) == "string" and cluster.place_of(id) ~= nil
 end
 
 ---@param news any an unchecked value from a message

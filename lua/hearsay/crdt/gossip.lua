@@ -24,7 +24,6 @@
 -- @module hearsay.crdt.gossip
 
 local cluster = require "hearsay.internal.cluster"
-local dispatch = require "hearsay.dispatch"
 local expect = require "hearsay.internal.expect"
 local node = require "hearsay"
 local take_options = require "hearsay.take_options"
@@ -92,11 +91,11 @@ end
 
 -- Adds the record of another node to the ring, and returns it. Returns nil for any other id.
 function Gossip:add_peer(id)
-  local place = id ~= node.id and dispatch.place_of(id)
+  local place = id ~= node.id and cluster.place_of(id)
   if not place then
     return nil
   end
-  local distance = (place - dispatch.place_of(node.id)) % #cluster.ids
+  local distance = (place - cluster.place_of(node.id)) % #cluster.ids
   local peer = { id = id, distance = distance, is_link = distance & distance - 1 == 0 }
   self.peers[id] = peer
   table.insert(self.ring, peer)
@@ -106,7 +105,7 @@ end
 
 -- Adds the nodes 1, 2, 4, .. places ahead. Any other node is added when it first sends a message.
 function Gossip:make_ring()
-  local ids, here, distance = cluster.ids, dispatch.place_of(node.id), 1
+  local ids, here, distance = cluster.ids, cluster.place_of(node.id), 1
   while distance < #ids do
     self:add_peer(ids[(here + distance - 1) % #ids + 1])
     distance = 2 * distance

@@ -138,7 +138,7 @@ local map = {}
 ---@return hearsay.crdt.map.Map
 function map.new(options)
   options = take_options("map.new", { replica = { "string" } }, options or {})
-  local node = package.loaded["hearsay.dispatch"] and require "hearsay"
+  local node = package.loaded.hearsay
   local store, warnings = map_store.new(), 0
   function store.on_conflict(key)
     warnings = warnings + 1

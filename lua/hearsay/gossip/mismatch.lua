@@ -1,6 +1,6 @@
 --- Warns once if another node runs a gossip policy that is incompatible with this node's policy.
 
-local dispatch = require "hearsay.dispatch"
+local cluster = require "hearsay.internal.cluster"
 local node = require "hearsay"
 
 --- Maps the message types by which we recognize a built-in policy to that policy.
@@ -27,7 +27,7 @@ local has_warned = {} ---@type table<string, true?> by the other policy
 ---@param ours string|table this node's policy
 ---@return boolean # whether the message comes from another built-in policy
 function mismatch.warn(src, message_type, ours)
-  local theirs = dispatch.place_of(src) and SENDERS[(message_type:gsub("^hearsay%.", ""))]
+  local theirs = cluster.place_of(src) and SENDERS[(message_type:gsub("^hearsay%.", ""))]
   if not theirs or theirs == ours then
     return false
   elseif not has_warned[theirs] then

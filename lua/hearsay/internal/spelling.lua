@@ -35,7 +35,7 @@ end
 
 --- Guards an object of the library.
 ---@param object table
----@param watcher? table a metatable from dispatch.watcher that handles reads of other missing
+---@param watcher? table a metatable from watch.metatable that handles reads of other missing
 ---   fields; by default, the object's own metatable handles them
 ---@return table object
 function spelling.guard(object, watcher)

@@ -22,8 +22,8 @@
 --   every replay. A changed script is then refused until that error is fixed.
 
 local background = require "hearsay.raft.background"
-local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
+local startup = require "hearsay.internal.startup"
 
 local PATIENCE = 10 -- seconds after startup for which we wait for setup work that may never end
 
@@ -64,9 +64,9 @@ end
 function Setup:may_explain(index)
   local history, is_early = self.server.log.history, node.now() < self.deadline
   if history and index <= history.applied then -- this server has applied the entry before
-    return next(dispatch.unfinished_inits) ~= nil or is_early and not background.is_idle()
+    return next(startup.unfinished_inits) ~= nil or is_early and not background.is_idle()
   elseif is_early and not is_founder(self) and self.server.machine:can_retry() then
-    for task in pairs(dispatch.unfinished_inits) do
+    for task in pairs(startup.unfinished_inits) do
       if not self.askers[task] then
         return true
       end
@@ -128,9 +128,9 @@ end
 ---@return boolean may_wait whether the request should wait for the stopped machine instead of
 ---  failing
 function Setup:note_request()
-  local matters = next(dispatch.unfinished_inits)
+  local matters = next(startup.unfinished_inits)
     and (node.now() < self.deadline or is_holding(self))
-  if not (matters and dispatch.unfinished_inits[coroutine.running()]) then
+  if not (matters and startup.unfinished_inits[coroutine.running()]) then
     return false
   end
   self.askers[coroutine.running()] = true
@@ -146,7 +146,7 @@ end
 --- may still be setting up what `upgrade` needs, for at most PATIENCE seconds.
 ---@return integer?
 function Setup:ready_version()
-  if next(dispatch.unfinished_inits) and node.now() < self.deadline then
+  if next(startup.unfinished_inits) and node.now() < self.deadline then
     return nil
   end
   return self.server.options.version

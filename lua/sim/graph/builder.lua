@@ -1,8 +1,8 @@
 --- A node script that only evaluates a user's graph file, as a real node would; sim.graph.rehearsal
 --- runs it. Its arguments are the graph file, the user's script, and that script's arguments.
 
+local cluster = require "hearsay.internal.cluster"
 local digest = require "hearsay.digest"
-local dispatch = require "hearsay.dispatch"
 local failure = require "hearsay.internal.failure"
 local files = require "hearsay.internal.script_files"
 local graphs = require "hearsay.internal.graph"
@@ -75,7 +75,7 @@ end
 node.on("build", function(msg)
   -- init has read the script, which must not be attributed to the graph file
   relative_path, draws_random = nil, false
-  imitate_real_node(assert(dispatch.place_of(node.id)))
+  imitate_real_node(assert(cluster.place_of(node.id)))
   local reply, why = failure.catch(function()
     local built, warning = graphs.for_script(path, node.ids,
       { read = files.read, run = dofile, regions = msg.body.regions })

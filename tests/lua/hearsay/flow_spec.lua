@@ -289,7 +289,7 @@ describe("a flow", function()
   end)
 
   it("follows the transport's limit, and names a larger item once", function()
-    host.dispatch.max_line = 2048
+    host.cluster.max_line = 2048
     assert.same({ 128, true }, { flow.limit(), flow.can_carry(("x"):rep(1500)) })
     for _ = 1, 2 do
       assert.is_false(flow.can_carry(("é"):rep(1000)))
@@ -303,7 +303,7 @@ describe("a flow", function()
   end)
 
   it("can carry an item of exactly its capacity, also on a very short line", function()
-    host.dispatch.max_line = 8
+    host.cluster.max_line = 8
     assert.same({ 1, 4, true }, { flow.limit(), flow.capacity(), flow.can_carry("1234") })
     assert.has_no.errors(function() flow.set_limit(1) end)
   end)

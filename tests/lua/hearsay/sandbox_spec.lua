@@ -47,8 +47,15 @@ describe("a sandboxed script", function()
     end)
   end
 
-  refused("choose its id", [[package.loaded["hearsay.core"] = nil
-    assert(node.set_id or pcall(require, "hearsay.core"), "no set_id")]], "no set_id")
+  refused("require the library's calls of the host", 'require "hearsay.host"',
+    "hearsay.host is private to the library")
+  refused("require the output gate", 'assert(pcall(require, "hearsay.gate"))',
+    "hearsay.gate is private to the library")
+  refused("find those calls among the loaded modules",
+    'assert(package.loaded["hearsay.host"], "not loaded")', "not loaded")
+  refused("choose its id, even in a chunk that poses as the library",
+    [[load('require("hearsay.host").set_id("n9", 0, 1, {})', "@lua/hearsay/x.lua")()]],
+    "only init gives a node its id")
 
   local function is(name, expression, expected)
     it(name, function()

@@ -72,7 +72,7 @@ describe("new values", function()
   end)
 
   it("invariant 2: skip a value that no message can carry, with a warning", function()
-    lab.dispatch.max_line = 2048
+    lab.cluster.max_line = 2048
     local large, too_large = lab.texts(1, 1000)[1], lab.texts(1, 2000)[1]
     local messages = lab.send({ too_large, large, lab.texts(1, 2000)[1] })
     assert.same({ { large }, {}, 2 }, { messages[1].values, messages[2].values, #lab.logged })
@@ -384,7 +384,7 @@ end)
 
 describe("a link's silence", function()
   it("does not begin with a message without values", function()
-    lab.dispatch.max_line = 2048
+    lab.cluster.max_line = 2048
     lab.send()
     lab.send(lab.texts(1, 2000))
     lab.run(1)
@@ -568,7 +568,7 @@ describe("a link whose messages the script receives itself", function()
   end)
 
   it("sends what the transport can carry, and skips a larger value", function()
-    lab.dispatch.max_line = 2048
+    lab.cluster.max_line = 2048
     lab.set:merge(lab.texts(1, 2000))
     assert.same({ 4, 1 }, { send(lab.texts(5)).version, #lab.logged })
     peer:confirm(20, lab.session, 4)

@@ -110,7 +110,7 @@ plant("r23 a deposed leader appends", RAFT,
     "if not replication:is_current() then return self:fill() end" })
 
 plant("r24 skips a change when short of memory", DURABLE,
-  { MACHINE, "xpcall(self.callback, dispatch.report_error, operation)",
+  { MACHINE, "xpcall(self.callback, host.report_error, operation)",
     "pcall(self.callback, operation)" },
   { MACHINE, "shortage.check(shortages, not is_refusal and err)", "" })
 

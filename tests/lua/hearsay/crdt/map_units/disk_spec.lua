@@ -212,8 +212,8 @@ describe("a map's log", function()
     host.map:put("k", LARGE)
     host:run(TURN)
     host = lab.prepare({ stored = host.disk.stored })
-    function host.dispatch.next_slice() slices = slices + 1 end
-    function host.dispatch.note_earlier_run() has_run = true end
+    function host.calls.next_slice() slices = slices + 1 end
+    function host.cluster.note_all_started() has_run = true end
     lab.init(host)
     assert.same({ 1, 1, 2, true }, { count(host), count(host, "cells"), slices, has_run })
   end)

@@ -74,7 +74,7 @@ local function add_fakes(host, seed)
   end
   function disk.read(_, ...) return disk.stored:read(...) end
   function disk.start(_, key) return disk.stored:start(key) end
-  function host.dispatch.note_earlier_run() end
+  function host.cluster.note_all_started() end
   host.gate = new_gate()
   host.modules["hearsay.gate"] = host.gate
   host.modules["hearsay.internal.intake"] = new_intake(host)

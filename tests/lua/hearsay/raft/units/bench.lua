@@ -38,8 +38,8 @@ function bench.start(options, setup)
   end
   host.server = host:require("hearsay.raft").start(options)
   host:call(host.init)
-  if host.dispatch.last_on_init then
-    host:call(host.dispatch.last_on_init)
+  if host.startup.last_on_init then
+    host:call(host.startup.last_on_init)
   end
   return host, host.server
 end
@@ -49,7 +49,7 @@ bench.CHECKED = { before = function(host) host.node.is_checked = true end }
 bench.MAP = { before = function(host, options)
   options.state = host:require("hearsay.raft.map").new()
 end }
-bench.NEW_DISK = { before = function(host) host.dispatch.keeps_disks = false end }
+bench.NEW_DISK = { before = function(host) host.cluster.keeps_disks = false end }
 
 -- A server that leads in term 1. All followers have acked its first entry, so that is committed.
 function bench.leader(options, setup)

@@ -71,7 +71,7 @@ describe("a Raft server takes a checkpoint", function()
   local OBSTACLES = {
     ["a change may be lost"] = function(host) host.server.log.history.doubt = "a test" end,
     ["it is outvoted"] = function(host) host.server.machine.verdict.is_outvoted = true end,
-    ["the script's init runs"] = function(host) host.dispatch.unfinished_inits[1] = true end,
+    ["the script's init runs"] = function(host) host.startup.unfinished_inits[1] = true end,
     ["its machine has stopped"] = function(host) host.server.machine:halt("stops") end,
     ["snapshots fail"] = function(host) host.server.machine.failed_saves = 1 end,
     ["its disk fails"] = function(host) host.server.log.failure = "full" end,
@@ -121,7 +121,7 @@ describe("a durable Raft server that is about to stop", function()
   -- Keeps the server from ending until the result is called.
   local function keep_busy(host)
     local pending = 100
-    function host.dispatch.pending() return pending end
+    function host.calls.pending() return pending end
     return function() pending = 0 end
   end
 

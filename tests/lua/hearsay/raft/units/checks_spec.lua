@@ -126,7 +126,7 @@ describe("a Raft replica in the simulator", function()
     end
     assert.same({ "1 2 4", true }, { loads() })
     assert.same({ "" }, { loads(first) })
-    assert.same({ "" }, { loads(function(host) host.dispatch.skips_reloads = true end) })
+    assert.same({ "" }, { loads(function(host) host.cluster.skips_reloads = true end) })
     assert.equal("1 2 4", (loads(function(host) host.node.ids = { "n0" } end, true)))
     assert.same({ "" }, { loads(nil, false, 511) })
   end)
@@ -167,7 +167,7 @@ describe("a Raft replica in the simulator", function()
         for _, key in ipairs({ 1, "\xff", "a", "b", "c", "d", "e", "f", "g" }) do
           local _ = part ~= 5 and part[key]
         end
-      end }, function(own) own.dispatch.may_watch = may_watch end)
+      end }, function(own) own.watch.is_possible = may_watch end)
       commit(host, 1)
       assert.same({ 1, 1, {} }, { host:count("declare a reload at n0 1", host.facts),
         host:count("tries `save` and `load` after entry 1"), host.reported })
@@ -180,7 +180,7 @@ describe("a Raft replica in the simulator", function()
   it("leaves no metatable on the table that `load` has got", function()
     local loaded
     local host = replica({ save = function() return { a = 1 } end,
-      load = function(part) loaded = part end }, function(own) own.dispatch.may_watch = true end)
+      load = function(part) loaded = part end }, function(own) own.watch.is_possible = true end)
     commit(host, 1)
     assert.same({ { a = 1 } }, { loaded, getmetatable(loaded) })
   end)
@@ -301,7 +301,7 @@ describe("Raft's facts", function()
       "commits anything", "committed entry", "the term before"))
     assert.equal(0, count(bench.leader({}, bench.CHECKED), "stored", "counted", "declare"))
     local host, server = bench.start({ durable = true }, { before = function(own)
-      own.node.is_checked, own.dispatch.keeps_disks = true, false
+      own.node.is_checked, own.cluster.keeps_disks = true, false
     end })
     host:append({})
     assert.equal(0, count(host, "stored"))

@@ -60,7 +60,7 @@ describe("the search for a Raft state's losses", function()
   it("restarts the watchdog for each value that it visits or lists", function()
     local function slices_for(count)
       local host, slices = bench.host(), 0
-      function host.dispatch.next_slice() slices = slices + 1 end
+      function host.calls.next_slice() slices = slices + 1 end
       begin(host, { {} }, { fields(count) })
       return slices
     end

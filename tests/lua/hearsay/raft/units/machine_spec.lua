@@ -186,7 +186,7 @@ describe("Raft's state machine", function()
       return slices
     end
     commit(host, entries(1, 1, 1))
-    function host.dispatch.next_slice() slices = slices + 1 end
+    function host.calls.next_slice() slices = slices + 1 end
     assert.equal(3, slices_of(commit, host, entries(1, 2, 4)))
     assert.equal(3, slices_of(host:require("hearsay.raft.log").open, true))
     local check = 11 -- reads the snapshot again, saves the state, and hashes both twice

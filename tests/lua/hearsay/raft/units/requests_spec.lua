@@ -38,7 +38,7 @@ describe("a change at a Raft follower", function()
 
   it("counts as an effect of its task, so that a full memory refuses no entry", function()
     local host, effects = bench.follower(), 0
-    function host.dispatch.note_effect() effects = effects + 1 end
+    function host.calls.note_effect() effects = effects + 1 end
     host:change("a")
     assert.equal(1, effects)
   end)
@@ -129,7 +129,7 @@ describe("a change at a Raft follower", function()
 
   it("does not quote an error to a client of real machines", function()
     local host, server = bench.start()
-    server.log.failure, host.dispatch.is_live = "/srv/secret: full", true
+    server.log.failure, host.calls.is_live = "/srv/secret: full", true
     local call = host:change("a")
     host:run(0.91)
     assert.equal("this node does not serve; see its log", call.err.text)
@@ -225,7 +225,7 @@ describe("the requests of a Raft follower", function()
 
   it("stay within the transport's limit", function()
     local host = bench.follower({ gather = 0.02 })
-    host.dispatch.max_line = 1024
+    host.cluster.max_line = 1024
     host:change("a")
     host:change("b")
     host:run(0.02)

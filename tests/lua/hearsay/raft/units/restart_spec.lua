@@ -14,10 +14,10 @@ local function start(earlier, setup)
   return bench.start({ durable = true, snapshot = setup.snapshot }, { count = setup.count,
     stored = earlier and earlier.disk.stored, before = function(host, options)
       host.expects_errors, host.unknown = true, setup.unknown or {}
-      host.node.id, host.dispatch.keeps_disks = setup.id or "n0", not setup.is_new
+      host.node.id, host.cluster.keeps_disks = setup.id or "n0", not setup.is_new
       scripts = scripts + 1
       host.script, host.is_setting_up = setup.script or "script " .. scripts, setup.is_setting_up
-      host.dispatch.earlier_count = setup.earlier_count
+      host.cluster.earlier_count = setup.earlier_count
       function options.apply(value)
         if host.unknown[value] then
           error(host.unknown[value], 0)
@@ -122,10 +122,10 @@ describe("Raft's replay", function()
     local host = commit(start(nil, { script = "a" }), 3)
     for _ = 1, 2 do
       host = start(host, { script = "a", unknown = NO_2.unknown })
-      host.dispatch.unfinished_inits = { task = true }
+      host.startup.unfinished_inits = { task = true }
       commit(host, 3):run(1.1)
       assert.matches("entry 2: .*setup may not have ended", host.server.machine:why_unavailable())
-      host.dispatch.unfinished_inits = {}
+      host.startup.unfinished_inits = {}
       host:run(2)
       assert.matches("entry 2 .*may lack changes", host.health[1])
     end
@@ -199,7 +199,7 @@ describe("Raft's replay", function()
   it("invariant 14: takes no snapshot while a timer may explain the error", function()
     for _, is_setup in ipairs({ true, false }) do
       local host = start(commit(start(), 3), { is_setting_up = true, unknown = NO_2.unknown })
-      function host.dispatch.pending() return 5 end
+      function host.calls.pending() return 5 end
       assert.is_nil((host:part(9, bench.snapshot_text({ 9 }))))
       host.unknown = is_setup and {} or host.unknown
       for _ = 1, 150 do
@@ -265,7 +265,7 @@ describe("Raft's replay", function()
     local function count() slices = slices + 1 end
     first:append({ entries = { { 1, false }, { 1, false }, { 1, false } }, commit = 3 })
     local host, server = start(first, { count = 1 })
-    host.dispatch.next_slice = count
+    host.calls.next_slice = count
     server.log.history:note(9, 1, "bad")
     server.log.history:save(3)
     server.commit, server.machine.applied, server.log.history.script = 0, 0, "another"

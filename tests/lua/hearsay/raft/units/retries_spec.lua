@@ -1,9 +1,9 @@
 local bench = dofile("tests/lua/hearsay/raft/units/bench.lua")
 
--- Returns a function that counts the tasks which have since ended without dispatch.will_retry.
+-- Returns a function that counts the tasks which have since ended without host.will_retry.
 local function watch_tasks(host)
   local resume, is_retried, count = host.resume, {}, 0
-  function host.dispatch.will_retry() is_retried[coroutine.running()] = true end
+  function host.calls.will_retry() is_retried[coroutine.running()] = true end
   function host:resume(task, ...)
     resume(self, task, ...)
     if coroutine.status(task) == "dead" and not is_retried[task] then

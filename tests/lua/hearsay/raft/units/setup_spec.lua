@@ -19,7 +19,7 @@ describe("Raft's wait for a script's setup", function()
       log = { history = { applied = 2, errors = {} } }, options = { version = 4 },
       status = { progress = {}, check_service = function() checks = checks + 1 end } }
     setup = host:require("hearsay.raft.setup").new(server)
-    host.dispatch.unfinished_inits[coroutine.running()] = true
+    host.startup.unfinished_inits[coroutine.running()] = true
   end
   before_each(function() start() end)
 
@@ -32,8 +32,8 @@ describe("Raft's wait for a script's setup", function()
   end)
 
   it("lasts 10 s for other tasks, and only for an old entry", function()
-    host.dispatch.unfinished_inits = {}
-    function host.dispatch.pending() return 5 end
+    host.startup.unfinished_inits = {}
+    function host.calls.pending() return 5 end
     assert.same({ true, false }, { setup:may_explain(2), setup:may_explain(3) })
     host:run(10)
     assert.is_false(setup:may_explain(2))
@@ -81,7 +81,7 @@ describe("Raft's wait for a script's setup", function()
     setup:hold(3, 1, "no table")
     setup:poll()
     assert.equal(0, loads)
-    host.dispatch.unfinished_inits = {}
+    host.startup.unfinished_inits = {}
     setup:poll()
     setup:poll()
     assert.equal(1, loads)

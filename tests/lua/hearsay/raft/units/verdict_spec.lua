@@ -129,7 +129,7 @@ describe("an outvoted Raft server", function()
 
   it("tells a real client nothing about the cause", function()
     local host = outvote(repair(outvote(follower(), "other")), "other")
-    host.dispatch.is_live = true
+    host.calls.is_live = true
     assert.equal("this node does not serve; see its log", host:read().err.text)
   end)
 
@@ -191,7 +191,7 @@ describe("the repair of an outvoted Raft server", function()
 
   it("tells the host that it retries a backup for which memory is lacking", function()
     local host, is_retried = outvote(follower(true)), false
-    function host.dispatch.will_retry() is_retried = true end
+    function host.calls.will_retry() is_retried = true end
     host:call(host.server.machine.verdict.wants_state_of, host.server.machine.verdict, "n1")
     assert.is_true(is_retried)
   end)

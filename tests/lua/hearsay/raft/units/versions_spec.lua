@@ -37,7 +37,7 @@ describe("a Raft server with a version", function()
   it("names its version once on_init has ended, or has had its time", function()
     local host = start(4)
     assert.equal(4, host:append({}).script_version)
-    host.dispatch.unfinished_inits[coroutine.create(print)] = true
+    host.startup.unfinished_inits[coroutine.create(print)] = true
     assert.is_nil(host:append({}).script_version)
     for _ = 1, 101 do
       host:run(0.1)
@@ -115,7 +115,7 @@ describe("a Raft server with a version", function()
   it("restarts the watchdog for `upgrade`, each stored entry and each piece of a copy", function()
     local host, slices = commit(start(3), 1), {}
     local machine, pieces = commit(host, 2).server.machine, { "text" }
-    function host.dispatch.next_slice(is_bulk) table.insert(slices, is_bulk or false) end
+    function host.calls.next_slice(is_bulk) table.insert(slices, is_bulk or false) end
     machine.versions:check_disk()
     host:require("hearsay.raft.copies").write("a 1", function() return table.remove(pieces) end)
     machine:upgrade(3, 1, 1, 2)
