@@ -1,4 +1,4 @@
---- What a node learns from `init`: the cluster's nodes, and some facts about the host that runs them.
+--- What a node learns from `init`: the cluster's nodes, and some facts about their host.
 ---
 --- These are the library's own lists of the nodes. A script gets other tables as `node.ids` and
 --- `node.peers`, so it may shuffle or shorten those without harm to the library.

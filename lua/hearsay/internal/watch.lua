@@ -13,7 +13,7 @@ watch.is_possible = node.is_checked
   and not getmetatable(setmetatable({}, { __hearsay_watch = true }))
 
 local watchers = {} ---@type table<string, table> metatables, by what their tables are
-local watched ---@type table<string, integer>? counts by type; nil on a node that watches no messages
+local watched ---@type table<string, integer>? counts by type; nil if it watches no messages
 local watched_types = 0
 
 ---@param ... any
