@@ -1,10 +1,10 @@
 /* gate.c - the private module hearsay.gate, with which the library's stores use the output gate
- * (node/gate.h). A store opens its log with `gate = false`, because only some of its changes must
+ * (node/disk/gate.h). A store opens its log with `gate = false`, because only some of its changes must
  * hold messages back. */
-#include "node/gate.h"
+#include "node/disk/gate.h"
 
 #include "bind/bind.h"
-#include "node/durable.h"
+#include "node/disk/durable.h"
 
 /* before_send(fn): calls fn before each message of the node. It must not wait. */
 static int before_send(lua_State *L)

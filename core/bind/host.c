@@ -7,14 +7,14 @@
  *
  * statements.c adds the library's statements, and log.c has `abandon_log`. */
 #include "bind/bind.h"
-#include "node/handover.h"
 #include "node/inspect/contents.h"
 #include "node/intake.h"
 #include "node/message.h"
 #include "node/node.h"
-#include "node/task.h"
-#include "node/task_errors.h"
-#include "node/timer.h"
+#include "node/tasks/handover.h"
+#include "node/tasks/task.h"
+#include "node/tasks/task_errors.h"
+#include "node/tasks/timer.h"
 #include "script/require.h"
 #include "script/shared.h"
 #include "script/watchdog.h"

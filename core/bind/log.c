@@ -14,8 +14,8 @@
 #include "store/log.h"
 
 #include "bind/bind.h"
-#include "node/durable.h"
-#include "node/gate.h"
+#include "node/disk/durable.h"
+#include "node/disk/gate.h"
 #include "node/intake.h"
 #include "script/lazy.h"
 #include "wire/number.h"

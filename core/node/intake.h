@@ -25,7 +25,7 @@
 #ifndef HEARSAY_NODE_INTAKE_H
 #define HEARSAY_NODE_INTAKE_H
 
-#include "node/task_data.h"
+#include "node/tasks/task_data.h"
 
 /* Call this before the running task adds data. Raises error 11 of hearsay.errors if the node
  * refuses. May collect garbage, and so run finalizers. Does nothing outside a node. */

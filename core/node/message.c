@@ -1,8 +1,8 @@
 /* A line is put together in the node's own buffer and handed to the platform whole. */
 #include "node/message.h"
 
-#include "node/gate.h"
-#include "node/task_data.h"
+#include "node/disk/gate.h"
+#include "node/tasks/task_data.h"
 #include "script/watchdog.h"
 #include "wire/json_write.h"
 

@@ -1,8 +1,8 @@
 /* The parts of a description about tasks, requests and timers. */
 #include "node/inspect/describe_lines.h"
 #include "node/inspect/stacks.h"
-#include "node/task.h"
-#include "node/timer.h"
+#include "node/tasks/task.h"
+#include "node/tasks/timer.h"
 
 enum { MAX_HANDLER_GROUPS = 5, MAX_GROUPS = 3, MAX_LINES = 5 };
 enum { RPC_DEST = 1, RPC_BODY }; /* the arguments of node.rpc */

@@ -1,7 +1,7 @@
 #include "node/inspect/snapshot.h"
 
 #include "base/hash.h"
-#include "node/timer_data.h"
+#include "node/tasks/timer_data.h"
 #include "script/frames.h"
 #include "script/lazy.h"
 

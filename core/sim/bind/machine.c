@@ -2,7 +2,7 @@
 #include "base/stamp.h"
 #include "base/system.h"
 #include "node/inspect/contents.h"
-#include "node/task_errors.h"
+#include "node/tasks/task_errors.h"
 #include "script/chunks.h"
 #include "script/slips.h"
 #include "sim/bind/modules.h"

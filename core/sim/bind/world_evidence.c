@@ -2,8 +2,8 @@
  * @module hearsay.world */
 #include "bind/bind.h"
 #include "node/inspect/stacks.h"
-#include "node/task.h"
-#include "node/timer.h"
+#include "node/tasks/task.h"
+#include "node/tasks/timer.h"
 #include "script/frames.h"
 #include "sim/bind/world_box.h"
 #include "sim/members/disk.h"
@@ -366,7 +366,7 @@ static void append_task_wait(void *ctx, const struct task *t)
  *   does not repeat
  * @treturn {number,...} the durations in seconds of the long timers, sleeps and time-outs that the
  *   script has used since it started. Of similar durations, only the longest is listed; see
- *   core/node/long_waits.h
+ *   core/node/tasks/long_waits.h
  * @treturn {table,...} for each timer and waiting task, its `kind` ("timer", "handler" or "task"),
  *   `file` and `line`, and where they apply `left_us`, `period_us` and a handler's `age_us`, with
  *   the `src` and `type` of its message */

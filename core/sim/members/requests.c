@@ -1,7 +1,7 @@
 #include "sim/members/requests.h"
 
-#include "node/task_data.h"
-#include "node/task_errors.h"
+#include "node/tasks/task_data.h"
+#include "node/tasks/task_errors.h"
 #include "sim/world.h"
 
 static int is_client(const struct world *w, struct slice name)

@@ -1,8 +1,8 @@
 #include "sim/observers/wakes.h"
 
 #include "base/hash.h"
-#include "node/task_data.h"
-#include "node/timer_data.h"
+#include "node/tasks/task_data.h"
+#include "node/tasks/timer_data.h"
 #include "script/frames.h"
 
 #include <stdlib.h>

@@ -1,6 +1,6 @@
 #include "sim/recorder/profile.h"
 
-#include "node/task.h"
+#include "node/tasks/task.h"
 
 enum { MAX_FRAMES = 100 }; /* a deeper stack keeps only its innermost frames */
 

@@ -2,7 +2,7 @@
 
 #include "base/hash.h"
 #include "node/observer.h"
-#include "node/task.h"
+#include "node/tasks/task.h"
 #include "script/frames.h"
 #include "script/watchdog.h"
 #include "sim/recorder/watch.h"

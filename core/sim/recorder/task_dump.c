@@ -2,7 +2,7 @@
 
 #include "node/inspect/snapshot.h"
 #include "node/inspect/stacks.h"
-#include "node/task.h"
+#include "node/tasks/task.h"
 
 enum { MAX_FRAMES = 40, SLOTS = 12 };
 

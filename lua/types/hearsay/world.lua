@@ -278,7 +278,7 @@ function a_world:limit_work(max) end
 ---Returns the pending timers and waiting tasks of a script.
 ---@param id string
 ---@return number[] # for each timer, its period in seconds; or the seconds until it fires, if it does not repeat
----@return number[] # the durations in seconds of the long timers, sleeps and time-outs that the script has used since it started. Of similar durations, only the longest is listed; see core/node/long_waits.h
+---@return number[] # the durations in seconds of the long timers, sleeps and time-outs that the script has used since it started. Of similar durations, only the longest is listed; see core/node/tasks/long_waits.h
 ---@return table[] # for each timer and waiting task, its `kind` ("timer", "handler" or "task"), `file` and `line`, and where they apply `left_us`, `period_us` and a handler's `age_us`, with the `src` and `type` of its message
 function a_world:timers(id) end
 

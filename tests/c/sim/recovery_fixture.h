@@ -3,7 +3,7 @@
 #define HEARSAY_TESTS_RECOVERY_FIXTURE_H
 
 #include "flaky_disk.h"
-#include "node/durable.h"
+#include "node/disk/durable.h"
 #include "node_fixture.h"
 
 enum { FILES_MOST = 8 };

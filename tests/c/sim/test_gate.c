@@ -3,7 +3,7 @@
 #include "unit.h"
 
 #include "flaky_disk.h"
-#include "node/gate.h"
+#include "node/disk/gate.h"
 #include "node_fixture.h"
 
 static const char script[] =

@@ -1,6 +1,6 @@
 #include "unit.h"
 
-#include "node/task_data.h"
+#include "node/tasks/task_data.h"
 #include "sim/observers/wakes.h"
 
 static const int64_t now_us = 100;

@@ -1,5 +1,5 @@
 --- Tracks the keys of a stored map whose local changes may not be on disk yet. The output gate
---- (core/node/gate.h) holds messages back for these changes. If the disk fails, it still lets the
+--- (core/node/disk/gate.h) holds messages back for these changes. If the disk fails, it still lets the
 --- reads of other keys answer. Changes from peers do not count, since their origin has stored them.
 
 local gate = require "hearsay.gate"

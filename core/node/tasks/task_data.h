@@ -1,0 +1,58 @@
+/* task_data.h - the fields of a task. */
+#ifndef HEARSAY_NODE_TASKS_TASK_DATA_H
+#define HEARSAY_NODE_TASKS_TASK_DATA_H
+
+#include "node/node_data.h"
+#include "script/value.h"
+
+enum task_kind {
+  TASK_MESSAGE, /* a handler: the node lets it finish after the input has ended */
+  TASK_OTHER
+};
+
+struct task {
+  struct waiter waiter; /* must be first */
+  struct waiter alarm;  /* ends a wait in `queue` */
+  struct heap *queue;
+  int has_timed_out; /* whether its last wait with a time-out has expired */
+  struct node *node;
+  lua_State *co;
+  enum task_kind kind;
+  uint8_t lacked_memory; /* it ran out of memory, and then a __close handler waited */
+  uint8_t is_retried;    /* the library repeats its work if it runs out of memory */
+  uint8_t may_add_data;  /* it has had an effect, so a full memory must not stop it: see intake.h */
+  uint8_t has_heir;      /* it has spawned a task that counts as part of the same request */
+  /* how much longer it counts as a request rather than a background job */
+  int32_t request_left_us;
+  /* how much it adds to the node's `ready_requests`; see handover.h */
+  uint32_t stands_for;
+  int is_known;                 /* the script has seen its coroutine */
+  int64_t rpc_id;               /* msg_id of the request whose reply it waits for */
+  int64_t rpc_timeout_us;       /* the time-out of that request */
+  struct value_message message; /* the message that it handles */
+  struct slice src;             /* its sender. The coroutine's stack keeps the text */
+  struct figure *figure;        /* the statistics of that message's type; may be NULL */
+  int64_t began_us;
+  uint64_t gate_ticket; /* of its request, while the gate holds that back; else 0 */
+  uint64_t gate_stamp;  /* of the last unsynced change that it has made or read; see gate.h */
+  char spawned_in[LUA_IDSIZE]; /* the script's file in which the task was spawned */
+  int spawned_at;              /* the line in that file; 0 unless the script has spawned it */
+  struct task *next;           /* the next idle task */
+};
+
+/* Notes that the running task has had an effect. Error 11 promises that a request had none, so the
+ * task is never refused afterwards: see intake.h. */
+static inline void task_note_effect(struct node *n)
+{
+  if (n != NULL && n->current != NULL)
+    n->current->may_add_data = 1;
+}
+
+/* Whether the running task handles a message whose sender is no node of the cluster. O(nodes). */
+static inline int task_serves_client(const struct node *n)
+{
+  const struct task *t = n->current;
+  return t != NULL && t->kind == TASK_MESSAGE && !node_has_id(n, t->src);
+}
+
+#endif
