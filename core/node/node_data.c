@@ -19,6 +19,14 @@ void node_log(struct node *n, struct slice text)
   bytes_free(&line);
 }
 
+void node_report(const struct node *n, const struct statement *s)
+{
+  if (node_is_checked(n))
+    n->platform.vtable->state(n->platform.ctx, s);
+  else if (node_is_live(n))
+    n->platform.vtable->monitor(n->platform.ctx, s);
+}
+
 void node_logf(struct node *n, const char *format, ...)
 {
   char text[4096];

@@ -10,8 +10,6 @@
 
 #include <stdint.h>
 
-struct task;
-
 struct platform_vtable {
   /* Never goes back. Starts at an arbitrary value, which differs between nodes. */
   int64_t (*monotonic_us)(void *ctx);
@@ -53,27 +51,6 @@ struct platform_vtable {
 
   /* Takes the script's measures and readiness where `state` is NULL. May be NULL too. */
   void (*monitor)(void *ctx, const struct statement *s);
-
-  /* Hears of an error that the script has not caught. May be NULL. */
-  void (*uncaught)(void *ctx);
-
-  /* Hears that an error of hearsay.errors, such as a time-out, has ended a task that owes no reply.
-   * `place` is the script's file and line. May be NULL. */
-  void (*task_died)(void *ctx, const char *place, const char *text);
-
-  /* Hears that the handler of a request, which is a message with a msg_id, is about to run. May be
-   * NULL. */
-  void (*request_taken)(void *ctx, struct slice type, struct slice src, int64_t msg_id);
-
-  /* Hears that the running handler has returned nothing for a request. May be NULL. */
-  void (*returned_nothing)(void *ctx, struct slice type);
-
-  /* Hears that the request for which a task waits has timed out. May be NULL. */
-  void (*request_timed_out)(void *ctx, const struct task *asker);
-
-  /* Hears that the node has read a reply. `asker` is the task that waits for it, or NULL if no task
-   * does. May be NULL. */
-  void (*reply_came)(void *ctx, const struct task *asker, int64_t in_reply_to);
 };
 
 struct platform {

@@ -57,7 +57,8 @@ struct state_data {
   struct tally lines; /* the coverage of its worlds, which may be collected at any time */
   void (*sample)(lua_State *L, int instructions); /* called as the watchdog counts; or NULL */
   struct tally *samples;                          /* for that function */
-  lua_Hook follow; /* gets calls, lines and returns while the watchdog counts; or NULL */
+  lua_Hook follow;  /* gets calls, lines and returns while the watchdog counts; or NULL */
+  void *follow_ctx; /* for that hook */
   void (*warn)(void *owner, const char *text); /* logs a warning of the watchdog; or NULL */
   unsigned name_bits;
   struct state_name names[]; /* 2^name_bits of them */

@@ -148,6 +148,9 @@ int member_dump(struct member *m, const char *folder, struct error *e);
 /* The in-process node behind a member; NULL when it does not run, or is a program. */
 struct node *member_node(const struct member *m);
 
+/* Begins to record the steps of that node, if it runs and is not being recorded. */
+void member_record_steps(struct member *m);
+
 /* The bytes that a process was sent and has not read; 0 for any other member. */
 size_t member_unread(struct member *m);
 

@@ -1,7 +1,6 @@
 #include "node/disk/gate.h"
 
 #include "node/disk/durable_data.h"
-#include "node/observer.h"
 #include "node/output.h"
 #include "node/tasks/task_data.h"
 #include "wire/envelope.h"
@@ -216,7 +215,7 @@ int gate_hold(struct node *n, struct slice dest, struct slice line, int is_error
   (void)bytes_append_slice(&g->held, line);
   g->tickets++;
   g->held_stamp = g->stamp;
-  observer_note(n, NODE_MESSAGE_WAITS, &h.ticket);
+  OBSERVER_NOTE(n, NODE_MESSAGE_WAITS, .ticket = h.ticket);
   wake_soon(n);
   return 0;
 }

@@ -2,7 +2,6 @@
 
 #include "node/disk/gate.h"
 #include "node/message.h"
-#include "node/observer.h"
 #include "node/tasks/task_errors.h"
 #include "script/frames.h"
 #include "script/require.h"
@@ -166,9 +165,9 @@ int task_run(struct task *t, int arguments, struct error *e)
   int results;
   n->current = t;
   watchdog_begin(t->co, &n->limits);
-  observer_note(n, NODE_TASK_RUNS, t);
+  OBSERVER_NOTE(n, NODE_TASK_RUNS, .task = t);
   int status = lua_resume(t->co, n->L, arguments, &results);
-  observer_note(n, NODE_TASK_STOPS, t);
+  OBSERVER_NOTE(n, NODE_TASK_STOPS, .task = t);
   const char *run_away = watchdog_end();
   n->current = NULL;
   if (n->gate.is_used)
@@ -282,7 +281,7 @@ struct task *task_spawn(lua_State *L)
     note_spawner(t, L);
     task_note_effect(t->node);
     inherit(t, node_of(L)->current);
-    WAIT_OBSERVER_NOTE(t->node, task_follows, t);
+    OBSERVER_NOTE(t->node, NODE_TASK_FOLLOWS, .task = t);
     return t;
   }
   if (t != NULL)
@@ -327,7 +326,7 @@ struct task *task_wake_first(struct heap *queue)
   struct task *t = (struct task *)heap_pop(queue);
   if (t->alarm.item.sequence != 0)
     heap_remove(&t->node->waiting, &t->alarm.item);
-  WAIT_OBSERVER_NOTE(t->node, task_follows, t);
+  OBSERVER_NOTE(t->node, NODE_TASK_FOLLOWS, .task = t);
   task_sleep(t, 0);
   return t;
 }
@@ -351,7 +350,7 @@ static void leave_queue(struct waiter *self)
   struct task *t = (struct task *)((char *)self - offsetof(struct task, alarm));
   heap_remove(t->queue, &t->waiter.item);
   t->has_timed_out = 1;
-  observer_note(t->node, NODE_WAIT_EXPIRES, t);
+  OBSERVER_NOTE(t->node, NODE_WAIT_EXPIRES, .wait = WAIT_CONDITION, .task = t);
   task_resume(t, 0);
 }
 
@@ -359,7 +358,8 @@ void task_wait_at_most(struct task *t, struct heap *queue, int64_t timeout_us)
 {
   task_wait_in(t, queue);
   long_waits_note(&t->node->long_waits, timeout_us);
-  WAIT_OBSERVER_NOTE(t->node, task_waits, t, WAIT_CONDITION, timeout_us);
+  OBSERVER_NOTE(t->node, NODE_TASK_WAITS, .wait = WAIT_CONDITION, .task = t,
+                .duration_us = timeout_us);
   t->queue = queue;
   t->has_timed_out = 0;
   t->alarm.wake = leave_queue;
@@ -374,12 +374,9 @@ static void time_out(struct waiter *self)
   struct task *t = (struct task *)self;
   (void)map_remove(&t->node->rpcs, (uint64_t)t->rpc_id);
   t->node->timed_out_requests++;
-  WAIT_OBSERVER_NOTE(t->node, rpc_expires, t);
-  if (t->node->platform.vtable->request_timed_out != NULL)
-    t->node->platform.vtable->request_timed_out(t->node->platform.ctx, t);
+  OBSERVER_NOTE(t->node, NODE_WAIT_EXPIRES, .wait = WAIT_RPC, .task = t);
   lua_pushnil(t->co);
   lua_pushboolean(t->co, t->node->input_is_closed);
-  observer_note(t->node, NODE_WAIT_EXPIRES, t);
   task_resume(t, 2);
 }
 
@@ -400,7 +397,7 @@ int task_request(struct task *t, struct slice dest, int index, int64_t timeout_u
     if (map_set(&n->rpcs, (uint64_t)t->rpc_id, t) != 0)
       return error_set(e, "out of memory");
   }
-  WAIT_OBSERVER_NOTE(n, task_waits, t, WAIT_RPC, timeout_us);
+  OBSERVER_NOTE(n, NODE_TASK_WAITS, .wait = WAIT_RPC, .task = t, .duration_us = timeout_us);
   task_sleep(t, n->input_is_closed ? 0 : timeout_us);
   t->waiter.wake = time_out;
   t->gate_ticket = n->gate.tickets != tickets ? n->gate.tickets : 0;

@@ -3,7 +3,6 @@
 #include "base/hash.h"
 #include "node/inspect/contents.h"
 #include "node/message.h"
-#include "node/observer.h"
 #include "script/excerpt.h"
 #include "script/frames.h"
 #include "script/slips.h"
@@ -51,11 +50,7 @@ static void report_incomplete(struct node *n)
                               .subject = SLICE("hearsay memory"),
                               .value = slice_of(value.text),
                               .file = SLICE("")};
-  const struct platform *p = &n->platform;
-  if (p->vtable->state != NULL)
-    p->vtable->state(p->ctx, &s);
-  else if (p->vtable->monitor != NULL)
-    p->vtable->monitor(p->ctx, &s);
+  node_report(n, &s);
 }
 
 void task_note_failure(struct node *n)
@@ -108,7 +103,7 @@ static void note_raised_answer(lua_State *L)
     (void)snprintf(n->raised_at, sizeof n->raised_at, "%s:%d", frame.short_src, frame.currentline);
   }
   (void)value_field(L, 1, "text");
-  observer_note(n, NODE_TASK_RAISES, lua_tostring(L, -1));
+  OBSERVER_NOTE(n, NODE_TASK_RAISES, .text = lua_tostring(L, -1));
   lua_pop(L, 1);
 }
 
@@ -119,8 +114,7 @@ void task_report_unheard(struct node *n, const char *text, int was_raised)
     return;
   }
   node_logf(n, "error with nobody to reply to: %s; the task ends at %s", text, n->raised_at);
-  if (n->platform.vtable->task_died != NULL)
-    n->platform.vtable->task_died(n->platform.ctx, n->raised_at, text);
+  OBSERVER_NOTE(n, NODE_TASK_DIES, .text = text, .place = n->raised_at);
 }
 
 /* Finds the handler of a task's message, and returns whether the handler is the script's own. We
@@ -195,13 +189,11 @@ int task_handle_error(lua_State *L)
   const int has_contents = contents_replace(L, -1);
   const char *text = state_error_text(L, LUA_ERRRUN);
   monitor_error(node_of(L), has_contents ? withheld : text);
-  observer_note(node_of(L), NODE_TASK_RAISES, text);
+  OBSERVER_NOTE(node_of(L), NODE_TASK_RAISES, .text = text);
   luaL_traceback(L, L, text, 1); // text traceback
   log_traceback(L, text, lua_tostring(L, -1));
   lua_pop(L, 1);
-  const struct platform *platform = &node_of(L)->platform;
-  if (platform->vtable->uncaught != NULL)
-    platform->vtable->uncaught(platform->ctx);
+  OBSERVER_NOTE(node_of(L), NODE_UNCAUGHT);
   if (has_contents)
     lua_pushstring(L, withheld);
   return 1;

@@ -1,6 +1,5 @@
 #include "node/tasks/timer.h"
 
-#include "node/observer.h"
 #include "node/tasks/task.h"
 #include "script/slips.h"
 
@@ -51,8 +50,7 @@ static void fire(struct waiter *self)
                 next_us > n->now_us ? next_us : n->now_us + next_period(t));
   }
   if (task != NULL) {
-    WAIT_OBSERVER_NOTE(n, timer_fires, t, task);
-    observer_note(n, NODE_TIMER_FIRES, t);
+    OBSERVER_NOTE(n, NODE_TIMER_FIRES, .task = task, .timer = t);
     task_resume(task, 1);
   }
 }
@@ -75,7 +73,7 @@ void timer_push(struct node *n, lua_State *L, int index, int64_t delay_us, int64
   lua_pushvalue(L, -1); /* the registry keeps it alive while it is pending, under its address */
   lua_rawsetp(L, LUA_REGISTRYINDEX, t);
   n->timer_count++;
-  WAIT_OBSERVER_NOTE(n, timer_is_set, t, L, delay_us);
+  OBSERVER_NOTE(n, NODE_TIMER_IS_SET, .duration_us = delay_us, .timer = t, .L = L);
   long_waits_note(&n->long_waits, period_us != 0 ? period_us : delay_us);
   heap_insert(&n->waiting, &t->waiter.item, n->now_us + delay_us);
 }

@@ -147,11 +147,8 @@ static int record_steps(lua_State *L)
   w->steps.delivered_id = &w->network.delivered_id;
   w->steps.has_lines = lua_toboolean(L, 2);
   w->steps.effort = (uint64_t)effort;
-  for (const struct member *m = w->members; m != NULL; m = m->next)
-    if (member_node(m) != NULL) {
-      steps_start(member_node(m), m->name, &w->steps);
-      steps_note_loaded(member_node(m));
-    }
+  for (struct member *m = w->members; m != NULL; m = m->next)
+    member_record_steps(m);
   return 0;
 }
 

@@ -26,8 +26,8 @@ void requests_note_sent(struct member *m, const struct node *n, struct slice des
     ignored_cas_note_sent(&m->world->ignored_cas, n->current, dest, line);
 }
 
-void requests_note_taken(struct member *m, const struct task *handler, struct slice type,
-                         struct slice src, int64_t msg_id)
+static void note_taken(struct member *m, const struct task *handler, struct slice type,
+                       struct slice src, int64_t msg_id)
 {
   struct world *w = m->world;
   ignored_cas_forget(&w->ignored_cas, handler);
@@ -40,7 +40,7 @@ void requests_note_taken(struct member *m, const struct task *handler, struct sl
   unanswered_take(&w->unanswered, counts, src, msg_id);
 }
 
-void requests_note_empty_return(struct member *m, const struct task *handler, struct slice type)
+static void note_empty_return(struct member *m, const struct task *handler, struct slice type)
 {
   struct request_type *counts = unanswered_find(&m->world->unanswered, type);
   struct slice src;
@@ -56,7 +56,7 @@ void requests_note_empty_return(struct member *m, const struct task *handler, st
                                  handler->message.msg_id.number);
 }
 
-void requests_note_time_out(struct member *m, const struct task *asker)
+static void note_time_out(struct member *m, const struct task *asker)
 {
   struct world *w = m->world;
   lua_Debug place;
@@ -74,8 +74,8 @@ void requests_note_time_out(struct member *m, const struct task *asker)
   late_replies_note_time_out(&w->late_replies, &call);
 }
 
-void requests_note_reply(struct member *m, const struct node *n, const struct task *asker,
-                         int64_t in_reply_to)
+static void note_reply(struct member *m, const struct node *n, const struct task *asker,
+                       int64_t in_reply_to)
 {
   struct world *w = m->world;
   lua_Debug frame;
@@ -92,4 +92,16 @@ void requests_note_reply(struct member *m, const struct node *n, const struct ta
                              (struct slice){asker->figure->name, asker->figure->length},
                              place.text);
   }
+}
+
+void requests_note(struct member *m, const struct node *n, const struct node_event *event)
+{
+  if (event->kind == NODE_REQUEST_TAKEN)
+    note_taken(m, event->task, event->type, event->src, event->msg_id);
+  else if (event->kind == NODE_RETURNS_NOTHING)
+    note_empty_return(m, event->task, event->type);
+  else if (event->kind == NODE_WAIT_EXPIRES && event->wait == WAIT_RPC)
+    note_time_out(m, event->task);
+  else if (event->kind == NODE_REPLY_COMES)
+    note_reply(m, n, event->task, event->msg_id);
 }

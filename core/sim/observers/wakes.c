@@ -124,22 +124,10 @@ static struct wake begin_wait(const struct wake_watch *watch, enum wake_kind kin
 
 /* --- the observer of a node ----------------------------------------------- */
 
-static struct wakes *wakes_of(struct wait_observer *self)
+/* Lets a task or a timer inherit the wake of the node's running task. */
+static void inherit(struct wakes *w, const void *heir, const struct node *n)
 {
-  return ((struct wake_watch *)self)->wakes;
-}
-
-static void task_handles(struct wait_observer *self, const struct task *t)
-{
-  static const struct wake message = {.kind = WAKE_MESSAGE};
-  set_wake(wakes_of(self), t, &message);
-}
-
-static void task_follows(struct wait_observer *self, const struct task *t)
-{
-  struct wakes *w = wakes_of(self);
-  const struct task *running = t->node->current;
-  set_wake(w, t, running != NULL ? wake_of_task(w, running) : NULL);
+  set_wake(w, heir, n->current != NULL ? wake_of_task(w, n->current) : NULL);
 }
 
 /* Returns whether the wait `next` is of the same kind as `earlier`, and at the same line. */
@@ -149,17 +137,16 @@ static int is_same_place(const struct wake *earlier, const struct wake *next)
   return kind == next->kind && earlier->line == next->line && earlier->name == next->name;
 }
 
-static void task_waits(struct wait_observer *self, const struct task *t, enum wait_kind kind,
+static void task_waits(const struct wake_watch *watch, const struct task *t, enum wait_kind kind,
                        int64_t duration_us)
 {
   /* How each kind of wait is assumed to end. A notification later replaces the wake of a condition,
    * and rpc_expires changes the wake of an RPC. */
   static const enum wake_kind endings[] = {
     [WAIT_SLEEP] = WAKE_SLEEP, [WAIT_RPC] = WAKE_REPLY, [WAIT_CONDITION] = WAKE_CONDITION_TIME_OUT};
-  struct wake *last = wake_at(wakes_of(self), t);
+  struct wake *last = wake_at(watch->wakes, t);
   if (last == NULL || duration_us == 0)
     return;
-  const struct wake_watch *watch = (struct wake_watch *)self;
   const lua_Debug at = waiting_line(watch, t->co);
   struct wake wake = begin_wait(watch, endings[kind], &at, duration_us);
   struct wake *before = &((struct kept_wake *)last)->before;
@@ -178,43 +165,56 @@ static void task_waits(struct wait_observer *self, const struct task *t, enum wa
   *last = wake;
 }
 
-static void rpc_expires(struct wait_observer *self, const struct task *t)
+static void rpc_expires(struct wakes *w, const struct task *t)
 {
-  struct wake *wake = wake_at(wakes_of(self), t);
+  struct wake *wake = wake_at(w, t);
   if (wake != NULL && wake->kind == WAKE_REPLY)
     wake->kind = WAKE_RPC_TIME_OUT;
 }
 
-static void timer_is_set(struct wait_observer *self, const struct timer *timer, lua_State *L,
+static void timer_is_set(const struct wake_watch *watch, const struct timer *timer, lua_State *L,
                          int64_t delay_us)
 {
-  const struct task *running = timer->node->current;
-  struct wakes *w = wakes_of(self);
+  struct wakes *w = watch->wakes;
   /* the timer does not wait, so it acts like a spawn */
   if (timer->period_us == 0 && delay_us == 0) {
-    set_wake(w, timer, running != NULL ? wake_of_task(w, running) : NULL);
+    inherit(w, timer, timer->node);
     return;
   }
   const lua_Debug at = frames_line(L);
-  const struct wake_watch *watch = (struct wake_watch *)self;
   const struct wake wake = timer->period_us != 0
                              ? begin_wait(watch, WAKE_PERIODIC_TIMER, &at, timer->period_us)
                              : begin_wait(watch, WAKE_TIMER, &at, delay_us);
   set_wake(w, timer, &wake);
 }
 
-static void timer_fires(struct wait_observer *self, const struct timer *timer, const struct task *t)
+void wakes_note(const struct wake_watch *watch, const struct node_event *event)
 {
-  set_wake(wakes_of(self), t, wake_at(wakes_of(self), timer));
-}
-
-struct wake_watch wakes_watch(struct wakes *w, const char *script, const int64_t *now_us)
-{
-  return (struct wake_watch){
-    {task_handles, task_follows, task_waits, rpc_expires, timer_is_set, timer_fires},
-    w,
-    script,
-    now_us};
+  static const struct wake message = {.kind = WAKE_MESSAGE};
+  struct wakes *w = watch->wakes;
+  switch (event->kind) {
+  case NODE_LINE_COMES:
+    set_wake(w, event->task, &message);
+    break;
+  case NODE_TASK_FOLLOWS:
+    inherit(w, event->task, event->task->node);
+    break;
+  case NODE_TASK_WAITS:
+    task_waits(watch, event->task, event->wait, event->duration_us);
+    break;
+  case NODE_WAIT_EXPIRES:
+    if (event->wait == WAIT_RPC)
+      rpc_expires(w, event->task);
+    break;
+  case NODE_TIMER_IS_SET:
+    timer_is_set(watch, event->timer, event->L, event->duration_us);
+    break;
+  case NODE_TIMER_FIRES:
+    set_wake(w, event->task, wake_at(w, event->timer));
+    break;
+  default:
+    break;
+  }
 }
 
 /* --- the wakes of messages ------------------------------------------------ */

@@ -12,7 +12,7 @@
 
 #include "base/bytes.h"
 #include "base/map.h"
-#include "node/wait_observer.h"
+#include "node/observer.h"
 
 enum { WAKES_MAX_BYTES = 16 << 20 };
 
@@ -57,15 +57,13 @@ void wakes_free(struct wakes *w);
 
 /* Observes one node. */
 struct wake_watch {
-  struct wait_observer observer; /* must be first */
   struct wakes *wakes;
   const char *script;    /* the path of the node's script */
   const int64_t *now_us; /* the clock of the world */
 };
 
-/* Returns a watch for one node. The caller gives the watch's `observer` to the node, and must keep
- * the arguments alive while the watch is in use. */
-struct wake_watch wakes_watch(struct wakes *w, const char *script, const int64_t *now_us);
+/* Takes an event of the watched node. */
+void wakes_note(const struct wake_watch *watch, const struct node_event *event);
 
 /* Records that the task `t` has sent the message `id`. Ids must grow from call to call. */
 void wakes_note_send(struct wakes *w, const struct task *t, uint64_t id);

@@ -1,7 +1,6 @@
 #include "sim/recorder/steps.h"
 
 #include "base/hash.h"
-#include "node/observer.h"
 #include "node/tasks/task.h"
 #include "script/frames.h"
 #include "script/watchdog.h"
@@ -17,7 +16,6 @@ enum { STEP_EVENTS = 3000, STEP_WORK = 1000000, LATER_PARTS = 10 };
 enum { HOOK_WORK = 2, ERROR_BYTES = 300 };
 
 struct steps {
-  struct node_observer observer; /* must be first */
   struct node *node;
   const char *name;
   struct steps_record *record;
@@ -28,7 +26,7 @@ struct steps {
   uintptr_t number;
   uint64_t gate_serial; /* see ticket_in_record; 0 until the gate holds a message */
   int is_loading;
-  enum node_event waker; /* the latest event, which is the cause of the next step */
+  enum node_event_kind waker; /* the latest event, which is the cause of the next step */
 
   /* The current step. */
   int is_open;
@@ -213,7 +211,7 @@ static void trace(struct steps *s, uint64_t parts)
 
 static void follow(lua_State *L, lua_Debug *event)
 {
-  struct steps *s = (struct steps *)node_of(L)->observer;
+  struct steps *s = state_data(L)->follow_ctx;
   spend(s, HOOK_WORK);
   (void)lua_getinfo(L, "S", event);
   if (!frames_is_scripts(event)) {
@@ -373,30 +371,48 @@ static void note_held_message(struct steps *s, uint64_t ticket)
   spend(s, HOOK_WORK);
 }
 
-static void note(struct node_observer *self, enum node_event event, const void *subject)
+void steps_note(struct steps *s, const struct node_event *event)
 {
-  struct steps *s = (struct steps *)self;
   if (s->record->full_us != 0)
     return;
-  if (event == NODE_TASK_RUNS)
-    begin_step(s, subject);
-  else if (event == NODE_TASK_STOPS && s->is_open)
-    end_step(s, subject);
-  else if (event == NODE_TASK_RAISES && s->is_open)
-    note_error(s, subject);
-  else if (event == NODE_MESSAGE_WAITS && s->is_open)
-    note_held_message(s, *(const uint64_t *)subject);
-  /* The current task only hands the reply to the task that waits for it, so discard the current
-   * step. */
-  else if (event == NODE_REPLY_COMES)
+  switch (event->kind) {
+  case NODE_TASK_RUNS:
+    begin_step(s, event->task);
+    s->waker = event->kind;
+    break;
+  case NODE_TASK_STOPS:
+    if (s->is_open)
+      end_step(s, event->task);
+    break;
+  case NODE_TASK_RAISES:
+    if (s->is_open)
+      note_error(s, event->text);
+    s->waker = event->kind;
+    break;
+  case NODE_MESSAGE_WAITS:
+    if (s->is_open)
+      note_held_message(s, event->ticket);
+    break;
+  case NODE_REPLY_COMES:
+    if (event->task == NULL)
+      break;
+    /* The current task only hands the reply to the task that waits for it, so discard the current
+     * step. */
     s->is_open = s->is_traced = 0;
-  if (event != NODE_TASK_STOPS && event != NODE_MESSAGE_WAITS)
-    s->waker = event;
+    s->waker = event->kind;
+    break;
+  case NODE_TIMER_FIRES:
+  case NODE_WAIT_EXPIRES:
+    s->waker = event->kind;
+    break;
+  default:
+    break;
+  }
 }
 
-void steps_note_send(struct node *n, uint64_t id)
+void steps_note_send(struct steps *s, uint64_t id)
 {
-  struct steps *s = (struct steps *)n->observer;
+  const struct node *n = s->node;
   struct steps_record *r = s->record;
   if (n->gate.leaving != 0 && r->full_us == 0) {
     const int result =
@@ -413,8 +429,10 @@ void steps_note_send(struct node *n, uint64_t id)
 
 /* --- a node -------------------------------------------------------------------- */
 
-static void set_hooks(struct node *n)
+static void set_hooks(struct steps *s)
 {
+  struct node *n = s->node;
+  state_data(n->L)->follow_ctx = s;
   state_data(n->L)->follow = follow;
   watchdog_count(n->L);
   if (n->idle_count + n->busy_count == 0)
@@ -425,16 +443,14 @@ static void set_hooks(struct node *n)
   lua_pop(n->L, 1);
 }
 
-void steps_start(struct node *n, const char *name, struct steps_record *record)
+struct steps *steps_start(struct node *n, const char *name, struct steps_record *record)
 {
-  if (record->full_us != 0 || n->observer != NULL)
-    return;
+  if (record->full_us != 0)
+    return NULL;
   struct steps *s = calloc(1, sizeof *s);
   note_limit_if(record, s == NULL, &record->full_us);
   if (s == NULL)
-    return;
-  n->observer = &s->observer;
-  s->observer.note = note;
+    return NULL;
   s->node = n;
   s->name = name;
   s->record = record;
@@ -442,31 +458,29 @@ void steps_start(struct node *n, const char *name, struct steps_record *record)
   s->waker = NODE_TASK_STOPS;
   s->is_loading = 1;
   if (record->has_lines && record->coarse_us == 0)
-    set_hooks(n);
+    set_hooks(s);
   open_step(s, "start");
+  return s;
 }
 
-void steps_note_loaded(struct node *n)
+void steps_note_loaded(struct steps *s)
 {
-  struct steps *s = (struct steps *)n->observer;
   if (s == NULL || !s->is_loading)
     return;
   s->is_loading = 0;
   if (s->record->blind_us == 0) {
-    s->text.result |= variables_find(&s->watch.variables, n, &s->record->code);
+    s->text.result |= variables_find(&s->watch.variables, s->node, &s->record->code);
     s->watch.has_large_tables = s->watch.variables.is_partial;
     watch_variables(&s->watch, NULL);
   }
   close_step(s);
 }
 
-void steps_stop(struct node *n)
+void steps_stop(struct steps *s)
 {
-  if (n == NULL || n->observer == NULL)
+  if (s == NULL)
     return;
-  struct steps *s = (struct steps *)n->observer;
-  n->observer = NULL;
-  state_data(n->L)->follow = NULL;
+  state_data(s->node->L)->follow = NULL;
   watch_free(&s->watch);
   map_free(&s->serials);
   map_free(&s->lines);

@@ -31,19 +31,22 @@ struct steps_record {
   int has_large_tables; /* some table was too large to be watched completely */
 };
 
+struct steps; /* the recorder of one node */
+
 /* Starts to record a node. Call it before the script is loaded, if possible. `name` and `record`
- * must outlive the node. */
-void steps_start(struct node *n, const char *name, struct steps_record *record);
+ * must outlive the node. Returns NULL if the record is full. */
+struct steps *steps_start(struct node *n, const char *name, struct steps_record *record);
 
-/* Finds the variables of the loaded script, if the node is recorded. Call it before any task runs. */
-void steps_note_loaded(struct node *n);
+/* Finds the variables of the loaded script. Call it before any task runs. NULL is allowed. */
+void steps_note_loaded(struct steps *s);
 
-/* Stops recording a node. Call it before the node is freed. It does nothing if `n` is NULL or is
- * not being recorded. */
-void steps_stop(struct node *n);
+/* Takes an event of the recorded node. */
+void steps_note(struct steps *s, const struct node_event *event);
 
-/* Records that a node has sent the message with this id. The node must be one that is being
- * recorded. */
-void steps_note_send(struct node *n, uint64_t id);
+/* Records that the node has sent the message with this id. */
+void steps_note_send(struct steps *s, uint64_t id);
+
+/* Stops recording, and frees the recorder. Call it before the node is freed. NULL is allowed. */
+void steps_stop(struct steps *s);
 
 #endif

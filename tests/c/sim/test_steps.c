@@ -11,6 +11,7 @@
 struct fixture {
   struct node_fixture node;
   struct steps_record record;
+  struct steps *steps;
   struct bytes text;
 };
 
@@ -34,17 +35,24 @@ static void begin(struct fixture *f)
 
 static void end(struct fixture *f)
 {
-  steps_stop(f->node.node);
+  steps_stop(f->steps);
   bytes_free(&f->record.text);
   code_lines_free(&f->record.code);
   bytes_free(&f->text);
   fixture_drop(&f->node);
 }
 
+static void note(void *steps, const struct node_event *event)
+{
+  if (steps != NULL)
+    steps_note(steps, event);
+}
+
 static void record(struct fixture *f)
 {
-  steps_start(f->node.node, "n1", &f->record);
-  steps_note_loaded(f->node.node);
+  f->steps = steps_start(f->node.node, "n1", &f->record);
+  f->node.node->observer = (struct node_observer){note, f->steps};
+  steps_note_loaded(f->steps);
 }
 
 static void work(struct fixture *f, int rounds)

@@ -8,9 +8,9 @@ static const int64_t now_us = 100;
 TEST(only_the_messages_that_a_known_task_has_sent_have_a_wake)
 {
   struct wakes w = {0};
-  struct wake_watch watch = wakes_watch(&w, "mine.lua", &now_us);
+  struct wake_watch watch = {&w, "mine.lua", &now_us};
   const struct task handler = {0}, unknown = {0};
-  watch.observer.task_handles(&watch.observer, &handler);
+  wakes_note(&watch, &(struct node_event){.kind = NODE_LINE_COMES, .task = &handler});
   wakes_note_send(&w, &handler, 3);
   wakes_note_send(&w, &handler, 4);
   wakes_note_send(&w, &unknown, 5);
@@ -23,16 +23,16 @@ TEST(only_the_messages_that_a_known_task_has_sent_have_a_wake)
 TEST(a_task_takes_over_the_wake_of_the_running_task_or_loses_its_own)
 {
   struct wakes w = {0};
-  struct wake_watch watch = wakes_watch(&w, "mine.lua", &now_us);
+  struct wake_watch watch = {&w, "mine.lua", &now_us};
   struct figures types = {0};
   struct task handler = {.figure = figures_find(&types, SLICE("pull"))};
   struct node n = {.current = &handler};
   const struct task spawned = {.node = &n};
-  watch.observer.task_handles(&watch.observer, &handler);
-  watch.observer.task_follows(&watch.observer, &spawned);
+  wakes_note(&watch, &(struct node_event){.kind = NODE_LINE_COMES, .task = &handler});
+  wakes_note(&watch, &(struct node_event){.kind = NODE_TASK_FOLLOWS, .task = &spawned});
   wakes_note_send(&w, &spawned, 0);
   n.current = NULL;
-  watch.observer.task_follows(&watch.observer, &spawned);
+  wakes_note(&watch, &(struct node_event){.kind = NODE_TASK_FOLLOWS, .task = &spawned});
   wakes_note_send(&w, &spawned, 1);
   figures_free(&types);
   assert_string_equal(wakes_name(&w, wakes_find(&w, 0)), "pull");
@@ -44,9 +44,9 @@ TEST(a_full_record_keeps_the_first_messages_and_knows_nothing_of_later_ones)
 {
   const uint64_t last_id = 2 * (WAKES_MAX_BYTES / sizeof(struct wake));
   struct wakes w = {0};
-  struct wake_watch watch = wakes_watch(&w, "mine.lua", &now_us);
+  struct wake_watch watch = {&w, "mine.lua", &now_us};
   const struct task handler = {0};
-  watch.observer.task_handles(&watch.observer, &handler);
+  wakes_note(&watch, &(struct node_event){.kind = NODE_LINE_COMES, .task = &handler});
   for (uint64_t id = 0; id <= last_id; id += 2)
     wakes_note_send(&w, &handler, id);
   assert_non_null(wakes_find(&w, 0));
