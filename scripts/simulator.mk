@@ -92,7 +92,7 @@ OTHER_PAGES = README.md .github/CONTRIBUTING.md lua/playground/README.md vendor/
 EMBED = $(BUILD)/embed
 
 $(BUILD)/embedded.c: $(BUNDLED) $(BUILD)/bundled $(EMBED)
-	@$(EMBED) $(if $(filter $(BUILD)/embed,$(EMBED)),--compile) $(BUNDLED) >$@
+	@$(EMBED) $(if $(filter $(BUILD)/embed,$(EMBED)),--compile) $(BUILD)/embedded.bin $(BUNDLED) >$@
 
 $(BUILD)/embed: $(BUILD)/core/main/embed.o $(HOST_LIBRARY) $(BUILD)/lua.libs
 	@$(LINK) -o $@ $< $(HOST_LIBRARY) @$(BUILD)/lua.libs $(SYSTEM_LIBS)

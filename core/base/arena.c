@@ -54,7 +54,7 @@ void arena_space_init(struct arena_space *s, uint64_t most_bytes)
   const size_t bytes = (size_t)((room + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT);
   *s = (struct arena_space){.reserved = bytes, .cut = FIRST_OFFSET};
   char *p = IS_OFF ? MAP_FAILED
-                   : mmap(NULL, bytes + ALIGNMENT, PROT_READ | PROT_WRITE,
+                   : mmap(nullptr, bytes + ALIGNMENT, PROT_READ | PROT_WRITE,
                           MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
   if (p == MAP_FAILED) {
     was_refused = !IS_OFF;
@@ -71,7 +71,7 @@ void arena_space_init(struct arena_space *s, uint64_t most_bytes)
 
 void arena_space_free(struct arena_space *s)
 {
-  if (s->base != NULL)
+  if (s->base != nullptr)
     (void)munmap(s->base, s->reserved);
 }
 
@@ -101,18 +101,18 @@ static void *take(struct arena *a, size_t bytes)
 {
   struct arena_space *s = a->space;
   bytes = rounded(a, bytes);
-  if (*list_of(a, bytes) != NULL)
+  if (*list_of(a, bytes) != nullptr)
     return pop(list_of(a, bytes));
   if (bytes > a->small_bytes || a->lists == s->pool) {
     if (bytes > s->reserved - s->cut)
-      return NULL;
+      return nullptr;
     s->cut += bytes;
     return s->base + s->cut - bytes;
   }
   if (bytes > a->slab_left) {
     struct arena_block *slab = take(a, SLAB_BYTES);
-    if (slab == NULL)
-      return NULL;
+    if (slab == nullptr)
+      return nullptr;
     slab->next = a->slabs;
     a->slabs = slab;
     a->slab_left = SLAB_BYTES - ARENA_STEP_BYTES;
@@ -132,27 +132,27 @@ static inline void give(struct arena *a, struct arena_block *block, size_t bytes
 
 void arena_init(struct arena *a, size_t most_bytes, struct arena_space *space)
 {
-  *a = (struct arena){.most_bytes = most_bytes, .space = space != NULL ? space : &a->own_space};
+  *a = (struct arena){.most_bytes = most_bytes, .space = space != nullptr ? space : &a->own_space};
   a->lists = a->free;
   a->small_bytes = ARENA_SMALL_BYTES;
   a->quick_bytes = most_bytes;
-  if (space == NULL)
+  if (space == nullptr)
     arena_space_init(a->space, most_bytes);
-  a->malloc_bytes = a->space->base == NULL ? 0 : SIZE_MAX;
+  a->malloc_bytes = a->space->base == nullptr ? 0 : SIZE_MAX;
 }
 
 void arena_malloc_large(struct arena *a)
 {
-  if (a->space->base != NULL)
+  if (a->space->base != nullptr)
     a->malloc_bytes = ARENA_POOLED_BYTES + 1;
 }
 
 void arena_pool(struct arena *a)
 {
   struct arena_space *s = a->space;
-  if (s->base == NULL)
+  if (s->base == nullptr)
     return;
-  if (s->pool == NULL) /* the unused bytes before the first block; they are zeroes */
+  if (s->pool == nullptr) /* the unused bytes before the first block; they are zeroes */
     s->pool = (struct arena_block **)(void *)s->base;
   a->lists = s->pool;
   a->small_bytes = ARENA_POOLED_BYTES;
@@ -160,7 +160,7 @@ void arena_pool(struct arena *a)
 
 void arena_free(struct arena *a)
 {
-  while (a->slabs != NULL)
+  while (a->slabs != nullptr)
     give(a, pop(&a->slabs), SLAB_BYTES);
   arena_space_free(&a->own_space);
 }
@@ -201,7 +201,7 @@ static void count_request(struct arena *a, size_t from, size_t bytes, int is_met
     a->unmet--;
   else if (!is_met && !is_retry)
     a->unmet++;
-  if (a->on_shortage != NULL && (is_retry || !is_met))
+  if (a->on_shortage != nullptr && (is_retry || !is_met))
     a->on_shortage(a, (struct arena_request){from, bytes, is_retry, is_met});
 }
 
@@ -224,14 +224,14 @@ static void release(struct arena *a, void *block, size_t bytes)
 }
 
 /* The general case of arena_allocate. */
-__attribute__((noinline)) static void *resize(struct arena *a, void *block, size_t from, size_t to)
+[[gnu::noinline]] static void *resize(struct arena *a, void *block, size_t from, size_t to)
 {
-  void *moved = NULL;
+  void *moved = nullptr;
   if (to > from && must_refuse(a, from, to)) {
     a->was_refused = 1;
     a->failures++;
     count_request(a, from, to, 0);
-    return NULL;
+    return nullptr;
   }
   if (to == 0) {
     release(a, block, from);
@@ -239,18 +239,19 @@ __attribute__((noinline)) static void *resize(struct arena *a, void *block, size
     moved = realloc(block, to);
   } else if (rounded(a, from) == rounded(a, to)) {
     moved = block;
-  } else if ((moved = to >= a->malloc_bytes ? malloc(to) : take(a, to)) != NULL && block != NULL) {
+  } else if ((moved = to >= a->malloc_bytes ? malloc(to) : take(a, to)) != nullptr &&
+             block != nullptr) {
     memcpy(moved, block, from < to ? from : to);
     release(a, block, from);
   }
-  if (moved != NULL || to == 0) {
+  if (moved != nullptr || to == 0) {
     a->used_bytes += to - from;
   } else {
     a->was_refused = 0;
     a->failures++;
   }
-  if (to > from && (moved == NULL || a->retry_bytes != 0)) /* else there is nothing to count */
-    count_request(a, from, to, moved != NULL);
+  if (to > from && (moved == nullptr || a->retry_bytes != 0)) /* else there is nothing to count */
+    count_request(a, from, to, moved != nullptr);
   return moved;
 }
 
@@ -258,24 +259,24 @@ __attribute__((noinline)) static void *resize(struct arena *a, void *block, size
 void *arena_allocate(void *arena, void *block, size_t old_bytes, size_t new_bytes)
 {
   struct arena *a = arena;
-  if (block == NULL) {
+  if (block == nullptr) {
     if (new_bytes == 0)
-      return NULL;
+      return nullptr;
     if (new_bytes > a->small_bytes || a->used_bytes + new_bytes > a->quick_bytes ||
-        *list_of(a, new_bytes) == NULL)
-      return resize(a, NULL, 0, new_bytes);
+        *list_of(a, new_bytes) == nullptr)
+      return resize(a, nullptr, 0, new_bytes);
     a->used_bytes += new_bytes;
     return pop(list_of(a, new_bytes));
   }
-  if (new_bytes > 0 || old_bytes > a->small_bytes || a->space->base == NULL)
+  if (new_bytes > 0 || old_bytes > a->small_bytes || a->space->base == nullptr)
     return resize(a, block, old_bytes, new_bytes);
   a->used_bytes -= old_bytes;
   give(a, block, old_bytes);
-  return NULL;
+  return nullptr;
 }
 
 size_t arena_offset(const struct arena *a, const void *address)
 {
   uintptr_t offset = (uintptr_t)address - (uintptr_t)a->space->base;
-  return a->space->base != NULL && offset < a->space->reserved ? offset : 0;
+  return a->space->base != nullptr && offset < a->space->reserved ? offset : 0;
 }

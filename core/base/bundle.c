@@ -6,12 +6,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-static const struct bundle_file none[] = {{0}};
+static const struct bundle_file none[] = {{}};
 static const struct bundle_file *used = none;
 
 void bundle_use(const struct bundle_file *files)
 {
-  used = files == NULL ? none : files;
+  used = files == nullptr ? none : files;
 }
 
 const struct bundle_file *bundle_files(void)
@@ -21,21 +21,21 @@ const struct bundle_file *bundle_files(void)
 
 const struct bundle_file *bundle_find(const char *path)
 {
-  for (const struct bundle_file *file = used; file->path != NULL; file++)
+  for (const struct bundle_file *file = used; file->path != nullptr; file++)
     if (strcmp(file->path, path) == 0)
       return file;
-  return NULL;
+  return nullptr;
 }
 
 static FILE *open_unpacked(const struct bundle_file *file)
 {
   char *content = malloc(file->size_bytes);
-  FILE *stream = content == NULL ? NULL : fmemopen(NULL, file->size_bytes + 1, "w+");
-  if (stream != NULL) {
+  FILE *stream = content == nullptr ? nullptr : fmemopen(nullptr, file->size_bytes + 1, "w+");
+  if (stream != nullptr) {
     lz_unpack(file->packed, content, file->size_bytes);
     if (fwrite(content, file->size_bytes, 1, stream) != 1 || fseek(stream, 0, SEEK_SET) != 0) {
       (void)fclose(stream);
-      stream = NULL;
+      stream = nullptr;
     }
   }
   free(content);
@@ -44,11 +44,11 @@ static FILE *open_unpacked(const struct bundle_file *file)
 
 FILE *bundle_open(const char *path)
 {
-  if (used->path == NULL || strncmp(path, BUNDLE_ROOT "/", sizeof BUNDLE_ROOT) != 0)
+  if (used->path == nullptr || strncmp(path, BUNDLE_ROOT "/", sizeof BUNDLE_ROOT) != 0)
     return fopen(path, "r");
   const struct bundle_file *file = bundle_find(path);
-  if (file != NULL)
+  if (file != nullptr)
     return open_unpacked(file);
   errno = ENOENT;
-  return NULL;
+  return nullptr;
 }

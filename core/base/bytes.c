@@ -2,6 +2,7 @@
 #include "base/bytes.h"
 
 #include <stdarg.h>
+#include <stdckdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -26,18 +27,19 @@ int slice_compare(const void *left, const void *right)
 void bytes_free(struct bytes *b)
 {
   free(b->data);
-  *b = (struct bytes){0};
+  *b = (struct bytes){};
 }
 
 int bytes_grow(struct bytes *b, size_t extra)
 {
-  if (extra > SIZE_MAX / 2 - b->length)
+  size_t needed;
+  if (ckd_add(&needed, b->length, extra) || needed > SIZE_MAX / 2)
     return -1;
   size_t capacity = b->capacity < 64 ? 64 : b->capacity;
-  while (capacity - b->length < extra)
+  while (capacity < needed)
     capacity *= 2;
   char *data = realloc(b->data, capacity);
-  if (data == NULL)
+  if (data == nullptr)
     return -1;
   b->data = data;
   b->capacity = capacity;
@@ -81,7 +83,7 @@ void bytes_shrink(struct bytes *b, size_t keep)
     return;
   }
   char *data = realloc(b->data, keep);
-  if (data == NULL)
+  if (data == nullptr)
     return; /* the larger block is still valid */
   b->data = data;
   b->capacity = keep;

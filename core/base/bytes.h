@@ -7,7 +7,7 @@
 #include <string.h>
 
 /* Hints for small functions that run for every token of a message. */
-#define ALWAYS_INLINE __attribute__((always_inline)) static inline
+#define ALWAYS_INLINE [[gnu::always_inline]] static inline
 #define USUALLY(condition) __builtin_expect(condition, 1)
 
 /* A view of bytes. It is valid as long as they are. */
@@ -93,7 +93,7 @@ static inline int bytes_append_byte(struct bytes *b, char c)
 
 /* Appends text that is formatted as by printf. No argument may point into the buffer. Returns as
  * bytes_append. */
-__attribute__((format(printf, 2, 3))) int bytes_format(struct bytes *b, const char *format, ...);
+[[gnu::format(printf, 2, 3)]] int bytes_format(struct bytes *b, const char *format, ...);
 
 /* Drops `count` bytes (at most the length) from the front. O(length). */
 void bytes_consume(struct bytes *b, size_t count);

@@ -5,7 +5,7 @@
 
 int error_set(struct error *e, const char *format, ...)
 {
-  if (e == NULL)
+  if (e == nullptr)
     return -1;
   va_list args;
   va_start(args, format);

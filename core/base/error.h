@@ -8,7 +8,7 @@ struct error {
 };
 
 /* Lets the compiler check calls of a function that formats like printf. */
-#define ERROR_FORMATS(text, first) __attribute__((format(printf, text, first)))
+#define ERROR_FORMATS(text, first) [[gnu::format(printf, text, first)]]
 
 /* Formats like printf. Returns -1, so that `return error_set(..)` reads well.
  * `e` may be NULL: the caller does not want the text. */

@@ -7,15 +7,15 @@
 static void attach(struct heap_item **link, struct heap_item *item)
 {
   *link = item;
-  if (item != NULL)
+  if (item != nullptr)
     item->link = link;
 }
 
 /* Joins two trees, either of which may be NULL. Returns the root. */
 static struct heap_item *meld(struct heap_item *a, struct heap_item *b)
 {
-  if (a == NULL || b == NULL)
-    return a == NULL ? b : a;
+  if (a == nullptr || b == nullptr)
+    return a == nullptr ? b : a;
   int is_a_first =
     a->deadline_us != b->deadline_us ? a->deadline_us < b->deadline_us : a->sequence < b->sequence;
   struct heap_item *root = is_a_first ? a : b, *other = is_a_first ? b : a;
@@ -27,14 +27,14 @@ static struct heap_item *meld(struct heap_item *a, struct heap_item *b)
 /* Joins a list of trees: first in pairs from the front, then the pairs from the back. */
 static struct heap_item *meld_all(struct heap_item *list)
 {
-  struct heap_item *pairs = NULL, *root = NULL, *rest;
-  for (; list != NULL; list = rest) {
-    rest = list->next == NULL ? NULL : list->next->next;
+  struct heap_item *pairs = nullptr, *root = nullptr, *rest;
+  for (; list != nullptr; list = rest) {
+    rest = list->next == nullptr ? nullptr : list->next->next;
     struct heap_item *pair = meld(list, list->next);
     pair->next = pairs;
     pairs = pair;
   }
-  for (; pairs != NULL; pairs = rest) {
+  for (; pairs != nullptr; pairs = rest) {
     rest = pairs->next;
     root = meld(root, pairs);
   }
@@ -53,7 +53,7 @@ void heap_remove(struct heap *h, struct heap_item *item)
     return;
   item->sequence = 0;
   if (item == h->first)
-    h->first = NULL;
+    h->first = nullptr;
   else
     attach(item->link, item->next);
   h->first = meld(h->first, meld_all(item->child));

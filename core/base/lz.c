@@ -69,7 +69,7 @@ static int append_match(struct bytes *out, struct match m)
 int lz_pack(struct slice plain, struct bytes *out)
 {
   struct places *places = calloc(1, sizeof *places + plain.length * sizeof(size_t));
-  int result = places == NULL ? -1 : 0;
+  int result = places == nullptr ? -1 : 0;
   size_t written = 0; /* the input before this offset is already encoded in `out` */
   for (size_t at = 0; at < plain.length && result == 0; at++) {
     add_place(places, plain, at);

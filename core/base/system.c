@@ -53,7 +53,7 @@ static int wait_with_select(struct pollfd *fds, nfds_t count, int64_t timeout_us
   enum { LONGEST_S = 86400 }; /* select refuses years */
   struct timeval timeout = {timeout_us / 1000000 < LONGEST_S ? timeout_us / 1000000 : LONGEST_S,
                             (suseconds_t)(timeout_us % 1000000)};
-  if (select(FD_SETSIZE, &reads, &writes, NULL, &timeout) < 0)
+  if (select(FD_SETSIZE, &reads, &writes, nullptr, &timeout) < 0)
     return errno == EINTR ? -1 : wait_with_poll(fds, count, timeout_us);
   int ready = 0;
   for (nfds_t i = 0; i < count; i++) {
@@ -73,7 +73,7 @@ int system_poll(struct pollfd *fds, nfds_t count, int64_t timeout_us)
   timeout_us = timeout_us < 0 ? 0 : timeout_us;
 #ifdef __linux__
   struct timespec timeout = {timeout_us / 1000000, timeout_us % 1000000 * 1000};
-  return ppoll(fds, count, &timeout, NULL);
+  return ppoll(fds, count, &timeout, nullptr);
 #else
   return wait_with_select(fds, count, timeout_us);
 #endif
@@ -163,10 +163,10 @@ void system_start_ticks(void)
   const struct itimerspec every_second = {{1, 0}, {1, 0}};
   event.sigev_notify_thread_id = (pid_t)syscall(SYS_gettid);
   if (timer_create(CLOCK_THREAD_CPUTIME_ID, &event, &timer) == 0)
-    (void)timer_settime(timer, 0, &every_second, NULL);
+    (void)timer_settime(timer, 0, &every_second, nullptr);
 #elif !defined __EMSCRIPTEN__ /* its timers cannot interrupt a call, and keep the program alive */
   const struct itimerval every_second = {{1, 0}, {1, 0}};
-  (void)setitimer(ITIMER_VIRTUAL, &every_second, NULL);
+  (void)setitimer(ITIMER_VIRTUAL, &every_second, nullptr);
 #endif
 }
 

@@ -195,7 +195,7 @@ static int new_backlog(lua_State *L)
 {
   (void)bind_check_seen(L, 1);
   struct box *box = lua_newuserdatauv(L, sizeof *box, 1);
-  *box = (struct box){0};
+  *box = (struct box){};
   luaL_setmetatable(L, BACKLOG_TYPE);
   lua_pushvalue(L, 1);
   lua_setiuservalue(L, -2, 1);
@@ -206,10 +206,10 @@ int bind_backlog(lua_State *L)
 {
   static const luaL_Reg methods[] = {{"begin", begin},   {"compare", compare}, {"drop", drop},
                                      {"finish", finish}, {"next", next},       {"take", take},
-                                     {NULL, NULL}};
-  static const luaL_Reg meta[] = {{"__gc", collect}, {NULL, NULL}};
+                                     {nullptr, nullptr}};
+  static const luaL_Reg meta[] = {{"__gc", collect}, {nullptr, nullptr}};
   static const luaL_Reg functions[] = {
-    {"new", new_backlog}, {"summarize", summarize}, {NULL, NULL}};
+    {"new", new_backlog}, {"summarize", summarize}, {nullptr, nullptr}};
   bind_new_type(L, BACKLOG_TYPE, meta, methods);
   luaL_newlib(L, functions);
   return 1;

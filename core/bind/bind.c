@@ -4,10 +4,10 @@
 
 void bind_new_type(lua_State *L, const char *name, const luaL_Reg *meta, const luaL_Reg *methods)
 {
-  static const luaL_Reg none[] = {{NULL, NULL}};
+  static const luaL_Reg none[] = {{nullptr, nullptr}};
   luaL_newmetatable(L, name); // metatable
   lua_pushvalue(L, -1);       // an upvalue of each function: see bind_check_self
-  luaL_setfuncs(L, meta == NULL ? none : meta, 1);
+  luaL_setfuncs(L, meta == nullptr ? none : meta, 1);
   lua_newtable(L); // metatable methods
   lua_pushvalue(L, -2);
   luaL_setfuncs(L, methods, 1);
@@ -31,7 +31,7 @@ int bind_push_result(lua_State *L, int result, const struct error *e)
 void *bind_check_self(lua_State *L, const char *type)
 {
   void *self = lua_touserdata(L, 1);
-  if (self != NULL && lua_getmetatable(L, 1)) {
+  if (self != nullptr && lua_getmetatable(L, 1)) {
     int is_of_type = lua_rawequal(L, -1, lua_upvalueindex(1));
     lua_pop(L, 1);
     if (is_of_type)
@@ -49,7 +49,7 @@ int bind_push_decoded(lua_State *L, struct slice items)
 
 void bind_check_node(lua_State *L)
 {
-  if (state_data(L)->owner == NULL)
+  if (state_data(L)->owner == nullptr)
     luaL_error(L, "there is no node here: run the script as a node, or in the simulator");
 }
 

@@ -26,12 +26,14 @@ static int of_words(lua_State *L)
 /* unordered(text, share): returns the hash of a JSON text; see json_hash. Raises. */
 static int of_unordered(lua_State *L)
 {
-  static const char *const shares[] = {
-    [JSON_SHARE_WHOLE] = "whole", [JSON_SHARE_MEMBERS] = "members", [JSON_SHARE_ANY] = "any", NULL};
+  static const char *const shares[] = {[JSON_SHARE_WHOLE] = "whole",
+                                       [JSON_SHARE_MEMBERS] = "members",
+                                       [JSON_SHARE_ANY] = "any",
+                                       nullptr};
   const enum json_share share = (enum json_share)luaL_checkoption(L, 2, "whole", shares);
   uint64_t hash;
   const char *why = json_hash(bind_check_slice(L, 1), share, &hash);
-  if (why != NULL)
+  if (why != nullptr)
     return luaL_error(L, "cannot hash a JSON text: %s", why);
   lua_pushinteger(L, (lua_Integer)hash);
   return 1;
@@ -48,7 +50,7 @@ static lua_Integer room_after(lua_State *L, lua_Integer room)
   if (!lua_istable(L, -1))
     return room;
   const int table = lua_gettop(L);
-  luaL_checkstack(L, LUA_MINSTACK, NULL);
+  luaL_checkstack(L, LUA_MINSTACK, nullptr);
   lazy_fill(L, table);
   for (lua_pushnil(L); room >= 0 && lua_next(L, table) != 0; lua_pop(L, 1)) // table key item
     room = room_after(L, room);
@@ -108,7 +110,7 @@ static void copy_top(lua_State *L, int depth_left)
   const int from = lua_gettop(L), to = from + 1;
   if (depth_left == 0)
     luaL_error(L, "the value is nested too deeply");
-  luaL_checkstack(L, LUA_MINSTACK, NULL);
+  luaL_checkstack(L, LUA_MINSTACK, nullptr);
   lazy_fill(L, from);
   lua_createtable(L, (int)lua_rawlen(L, from), 0);
   if (value_is_array(L, from))
@@ -137,7 +139,7 @@ enum { CLONES = 2 };
 static void clone_top(lua_State *L, int depth_left)
 {
   const int from = lua_gettop(L), to = from + 1;
-  luaL_checkstack(L, LUA_MINSTACK, NULL);
+  luaL_checkstack(L, LUA_MINSTACK, nullptr);
   lazy_fill(L, from);
   lua_createtable(L, (int)lua_rawlen(L, from), 0);
   if (lua_getmetatable(L, from))
@@ -183,7 +185,7 @@ int bind_digest(lua_State *L)
 {
   static const luaL_Reg functions[] = {
     {"bytes", of_bytes},         {"clone", clone},    {"copy", copy},      {"json", of_json},
-    {"unordered", of_unordered}, {"value", of_value}, {"words", of_words}, {NULL, NULL}};
+    {"unordered", of_unordered}, {"value", of_value}, {"words", of_words}, {nullptr, nullptr}};
   luaL_newlib(L, functions);
   return 1;
 }

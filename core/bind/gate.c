@@ -41,7 +41,7 @@ int bind_gate(lua_State *L)
                                        {"hold", hold},
                                        {"note_read", note_read},
                                        {"added_version", bind_added_version},
-                                       {NULL, NULL}};
+                                       {nullptr, nullptr}};
   luaL_newlib(L, functions);
   return 1;
 }

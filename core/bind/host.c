@@ -87,10 +87,10 @@ static int has_file(lua_State *L)
   const struct node *n = node_of(L);
   const struct platform *p = &n->platform;
   const char *wanted = luaL_checkstring(L, 1);
-  struct bytes names = {0};
+  struct bytes names = {};
   struct error ignored;
   bool is_found = false;
-  if (p->vtable->list != NULL &&
+  if (p->vtable->list != nullptr &&
       p->vtable->list(p->ctx, bytes_slice(&n->id), &names, &ignored) == 0)
     for (size_t at = 0; at < names.length && !is_found; at += strlen(names.data + at) + 1)
       is_found = strcmp(names.data + at, wanted) == 0;
@@ -131,7 +131,7 @@ static int load_file(lua_State *L)
 static int shortages(lua_State *L)
 {
   lua_pushinteger(L, (lua_Integer)state_data(L)->memory.unmet +
-                       (lua_Integer)node_of(L)->limits_reached + (watchdog_error() != NULL));
+                       (lua_Integer)node_of(L)->limits_reached + (watchdog_error() != nullptr));
   return 1;
 }
 
@@ -150,7 +150,7 @@ static int next_slice(lua_State *L)
  * failing. So a lack of memory in this task does not mark the node's state as incomplete. */
 static int will_retry(lua_State *L)
 {
-  if (node_of(L)->current != NULL)
+  if (node_of(L)->current != nullptr)
     node_of(L)->current->is_retried = true;
   return 0;
 }
@@ -230,7 +230,7 @@ int bind_host(lua_State *L)
                                        {"shortages", shortages},
                                        {"spawn_next", spawn_next},
                                        {"will_retry", will_retry},
-                                       {NULL, NULL}};
+                                       {nullptr, nullptr}};
   luaL_newlib(L, functions);
   bind_library_statements(L);
   lua_pushboolean(L, node_is_live(node_of(L)));

@@ -28,9 +28,9 @@ static struct generator *ready(lua_State *L)
   const struct node *n = node_of(L);
   if (g->is_ready)
     return g;
-  if (n == NULL || n->count == 0) {
+  if (n == nullptr || n->count == 0) {
     luaL_error(L, "ids need the node's id: call after init, in a handler or node.on_init");
-    return NULL;
+    return nullptr;
   }
   const size_t count = n->count < IDS_NODES_MAX ? n->count : IDS_NODES_MAX; /* see flake */
   ids_init(&g->ids, n->index % count, count, n->platform.vtable->random, n->platform.ctx);
@@ -96,10 +96,10 @@ static int uuid7(lua_State *L)
 int bind_ids(lua_State *L)
 {
   static const luaL_Reg functions[] = {
-    {"counter", counter}, {"flake", flake}, {"uuid7", uuid7}, {NULL, NULL}};
+    {"counter", counter}, {"flake", flake}, {"uuid7", uuid7}, {nullptr, nullptr}};
   luaL_newlibtable(L, functions);                           // module
   struct generator *g = lua_newuserdatauv(L, sizeof *g, 0); // module generator
-  *g = (struct generator){0};
+  *g = (struct generator){};
   luaL_setfuncs(L, functions, 1);
   return 1;
 }

@@ -83,7 +83,7 @@ static int raw(lua_State *L)
   struct error e;
   if (value_decode(L, text, 0, &e) != 0)
     return luaL_error(L, "json.raw: not JSON: %s", e.text);
-  if (memchr(text.data, '\n', text.length) != NULL)
+  if (memchr(text.data, '\n', text.length) != nullptr)
     return luaL_error(L, "json.raw: a message is one line, so its text may have no newline");
   value_push_raw(L, text);
   return 1;
@@ -95,9 +95,9 @@ int bind_json(lua_State *L)
 {
   static const luaL_Reg functions[] = {{"array", array},   {"decode", decode},
                                        {"encode", encode}, {"is_array", is_array},
-                                       {"raw", raw},       {NULL, NULL}};
+                                       {"raw", raw},       {nullptr, nullptr}};
   luaL_newlib(L, functions);
-  lua_pushlightuserdata(L, NULL);
+  lua_pushlightuserdata(L, nullptr);
   lua_setfield(L, -2, "null");
   return 1;
 }

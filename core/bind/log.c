@@ -44,7 +44,7 @@ struct logs_on_disk {
 static struct log *check_open(lua_State *L)
 {
   const struct logs *l = lua_touserdata(L, 1);
-  luaL_argcheck(L, l->log != NULL, 1, "the log is closed");
+  luaL_argcheck(L, l->log != nullptr, 1, "the log is closed");
   return l->log;
 }
 
@@ -58,7 +58,8 @@ static struct logs *check(lua_State *L)
 struct durable *bind_check_disk(lua_State *L, int argument)
 {
   const struct logs *l = luaL_checkudata(L, argument, LOG_TYPE);
-  luaL_argcheck(L, l->log != NULL && l->disk != NULL, argument, "expected an open log on disk");
+  luaL_argcheck(L, l->log != nullptr && l->disk != nullptr, argument,
+                "expected an open log on disk");
   return l->disk;
 }
 
@@ -67,7 +68,7 @@ static struct slice check_key(lua_State *L)
 {
   const struct logs *l = check(L);
   const struct slice key = bind_check_slice(L, 2);
-  if (l->disk != NULL && l->disk->node->gate.is_used)
+  if (l->disk != nullptr && l->disk->node->gate.is_used)
     gate_note_read(l->disk, log_key(l->log, key).last_change);
   return key;
 }
@@ -76,7 +77,7 @@ static struct slice check_key(lua_State *L)
 static struct log *check_all_keys(lua_State *L)
 {
   const struct logs *l = check(L);
-  if (l->disk != NULL)
+  if (l->disk != nullptr)
     gate_note_read(l->disk, l->disk->wal.last);
   return l->log;
 }
@@ -103,7 +104,7 @@ static int64_t check_limit(lua_State *L, int argument, int64_t otherwise, const 
 /* The memory of the logs, including records that wait for a full disk. */
 static size_t bytes_of(const struct logs *l)
 {
-  return log_bytes(l->log) + (l->disk != NULL ? wal_bytes(&l->disk->wal) : 0);
+  return log_bytes(l->log) + (l->disk != nullptr ? wal_bytes(&l->disk->wal) : 0);
 }
 
 /* Raises past the limit of memory. Finalizers may run, and may close the log: check it again. */
@@ -117,8 +118,8 @@ static struct slice check_value(lua_State *L, int argument, char digits[NUMBER_I
 {
   struct error e;
   struct logs *l = lua_touserdata(L, 1);
-  charge(L, l);                             /* raises before it grows past the limit */
-  if (l->disk == NULL || l->disk->is_gated) /* the library's stores check for themselves */
+  charge(L, l);                                /* raises before it grows past the limit */
+  if (l->disk == nullptr || l->disk->is_gated) /* the library's stores check for themselves */
     intake_check(L);
   luaL_checkany(L, argument);
   if (lua_isinteger(L, argument))
@@ -261,7 +262,7 @@ static struct entries_range find_entries(lua_State *L)
   luaL_argcheck(L, bytes >= 0, 6, bytes_text);
   const struct entries_range range =
     find(L, key, (struct log_query){from, below, to_size(max), to_size(bytes)});
-  if (l->disk != NULL && l->disk->node->gate.is_used) {
+  if (l->disk != nullptr && l->disk->node->gate.is_used) {
     const struct log_key state = log_key(l->log, key);
     const int is_unchanged =
       state.unchanged_below > 0 && (range.count == 0 || range.next <= state.unchanged_below);
@@ -364,7 +365,7 @@ static int keys(lua_State *L)
   do { /* again if a finalizer has added a key meanwhile */
     lua_settop(L, 1);
     key_count = log_key_count(l);
-    names = lua_newuserdatauv(L, (key_count + 1) * sizeof *names, 0); // logs names
+    names = state_push_array(L, key_count + 1, sizeof *names); // logs names
   } while (log_key_count(check_open(L)) != key_count);
   log_keys(l, names);
   lua_createtable(L, (int)key_count, 0); // logs names keys
@@ -411,7 +412,7 @@ static int wait_for_sync(lua_State *L, int status, lua_KContext records)
   if (l->disk->wal.durable < (uint64_t)records && durable_sync(l->disk, &e) != 0)
     return bind_push_result(L, -1, &e);
   if (l->disk->wal.durable >= (uint64_t)records)
-    return bind_push_result(L, 1, NULL);
+    return bind_push_result(L, 1, nullptr);
   durable_note_wait(l->disk);
   return wait_for_disk(L, l, "log:sync", records, wait_for_sync);
 }
@@ -430,8 +431,8 @@ static int sync_log(lua_State *L)
 {
   struct error e;
   const struct logs *l = check(L);
-  if (l->disk == NULL)
-    return bind_push_result(L, 1, NULL);
+  if (l->disk == nullptr)
+    return bind_push_result(L, 1, nullptr);
   (void)task_that_may_wait(L, "log:sync");
   gate_note_script_sync(l->disk);
   if (l->disk->wal.durable == l->disk->wal.last && wal_verify(&l->disk->wal, &e) < 0)
@@ -466,8 +467,8 @@ static int wait_for_compaction(lua_State *L, int status, lua_KContext has_begun)
  * @raise as node.sleep */
 static int compact(lua_State *L)
 {
-  if (check(L)->disk == NULL)
-    return bind_push_result(L, 1, NULL);
+  if (check(L)->disk == nullptr)
+    return bind_push_result(L, 1, nullptr);
   (void)task_that_may_wait(L, "log:compact");
   return wait_for_compaction(L, LUA_OK, 0);
 }
@@ -478,8 +479,8 @@ static int compact(lua_State *L)
 static int size(lua_State *L)
 {
   const struct durable *disk = check(L)->disk;
-  lua_pushinteger(L, disk != NULL ? (lua_Integer)disk->wal.current.bytes : 0);
-  lua_pushinteger(L, disk != NULL);
+  lua_pushinteger(L, disk != nullptr ? (lua_Integer)disk->wal.current.bytes : 0);
+  lua_pushinteger(L, disk != nullptr);
   return 2;
 }
 
@@ -489,8 +490,8 @@ static int size(lua_State *L)
 static int recovered(lua_State *L)
 {
   const struct durable *disk = check(L)->disk;
-  struct recovered found = {0};
-  if (disk != NULL)
+  struct recovered found = {};
+  if (disk != nullptr)
     found = disk->found;
   lua_createtable(L, 0, 2);
   lua_pushinteger(L, (lua_Integer)found.records);
@@ -507,7 +508,7 @@ static struct collection_size size_of(const struct collection *self)
   const struct logs *l = (const void *)((const char *)self - offsetof(struct logs, collection));
   struct collection_size size = {
     .kind = "log", .items = log_total(l->log), .memory_bytes = bytes_of(l)};
-  if (l->disk != NULL) {
+  if (l->disk != nullptr) {
     size.file = bytes_slice(&l->disk->name);
     size.file_bytes = l->disk->wal.current.bytes;
   }
@@ -540,9 +541,9 @@ static struct logs *push_logs(lua_State *L, size_t bytes)
   *l = (struct logs){.collection = {.size = size_of, .sample = sample}};
   luaL_setmetatable(L, LOG_TYPE);
   l->log = log_new();
-  if (l->log == NULL)
+  if (l->log == nullptr)
     (void)luaL_error(L, "out of memory");
-  if (node_of(L) != NULL)
+  if (node_of(L) != nullptr)
     collection_add(&node_of(L)->collections, &l->collection);
   return l;
 }
@@ -550,10 +551,10 @@ static struct logs *push_logs(lua_State *L, size_t bytes)
 static void release(lua_State *L, struct logs *l)
 {
   collection_remove(&l->collection);
-  if (l->disk != NULL)
+  if (l->disk != nullptr)
     durable_close(l->disk);
   log_free(l->log);
-  l->log = NULL;
+  l->log = nullptr;
   state_charge(L, &l->charged, 0);
 }
 
@@ -587,7 +588,7 @@ static struct slice check_name(lua_State *L)
   struct slice name = bind_check_slice(L, 1);
   luaL_argcheck(L,
                 name.length > 0 && name.length <= NAME_MAX_BYTES &&
-                  strspn(name.data, plain) == name.length && strchr(".-", name.data[0]) == NULL,
+                  strspn(name.data, plain) == name.length && strchr(".-", name.data[0]) == nullptr,
                 1,
                 "expected the name of a file: up to 200 letters, digits, '_', '.' and '-', and "
                 "neither '.' nor '-' in front");
@@ -641,7 +642,7 @@ static int open_logs(lua_State *L)
   struct slice name = check_name(L);
   const int is_gated = check_gate_option(L);
   struct node *n = node_of(L);
-  if (n == NULL)
+  if (n == nullptr)
     return luaL_error(L, "log.open: there is no node here, and so no folder for its files");
   if (n->id.length == 0)
     return luaL_error(L, "log.open: before init a node has no files; open logs in node.on_init or "
@@ -667,9 +668,9 @@ static int open_logs(lua_State *L)
 static int close_if_open(lua_State *L, struct error *e)
 {
   struct logs *l = bind_check_self(L, LOG_TYPE);
-  if (l->log == NULL)
+  if (l->log == nullptr)
     return 0;
-  const int result = l->disk != NULL ? gate_close_log(l->disk, e) : 0;
+  const int result = l->disk != nullptr ? gate_close_log(l->disk, e) : 0;
   release(L, l);
   return result;
 }
@@ -695,7 +696,7 @@ static int collect(lua_State *L)
 int bind_abandon_log(lua_State *L)
 {
   struct logs *l = check(L);
-  if (l->disk != NULL)
+  if (l->disk != nullptr)
     wal_abandon(&l->disk->wal);
   return close_logs(L);
 }
@@ -707,13 +708,13 @@ int bind_log(lua_State *L)
     {"compact", compact}, {"count", count},      {"entries", entries}, {"insert", insert},
     {"keys", keys},       {"last", last},        {"read", read},       {"recovered", recovered},
     {"retain", retain},   {"size", size},        {"start", start},     {"sync", sync_log},
-    {NULL, NULL}};
+    {nullptr, nullptr}};
   static const luaL_Reg meta[] = {{"__len", length},
                                   {"__tostring", to_string},
                                   {"__gc", collect},
                                   {"__close", close_logs},
-                                  {NULL, NULL}};
-  static const luaL_Reg functions[] = {{"new", new_logs}, {"open", open_logs}, {NULL, NULL}};
+                                  {nullptr, nullptr}};
+  static const luaL_Reg functions[] = {{"new", new_logs}, {"open", open_logs}, {nullptr, nullptr}};
   bind_new_type(L, LOG_TYPE, meta, methods);
   luaL_newlib(L, functions);
   return 1;

@@ -78,9 +78,9 @@ static int stream(lua_State *L)
 int bind_random(lua_State *L)
 {
   static const luaL_Reg methods[] = {
-    {"shuffle", shuffle}, {"unit", unit}, {"upto", upto}, {NULL, NULL}};
-  static const luaL_Reg functions[] = {{"stream", stream}, {NULL, NULL}};
-  bind_new_type(L, RANDOM_TYPE, NULL, methods);
+    {"shuffle", shuffle}, {"unit", unit}, {"upto", upto}, {nullptr, nullptr}};
+  static const luaL_Reg functions[] = {{"stream", stream}, {nullptr, nullptr}};
+  bind_new_type(L, RANDOM_TYPE, nullptr, methods);
   luaL_newlib(L, functions);
   return 1;
 }

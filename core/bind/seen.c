@@ -32,21 +32,21 @@ struct set {
 static struct set *check(lua_State *L)
 {
   struct set *s = bind_check_self(L, SEEN_TYPE);
-  luaL_argcheck(L, s->seen != NULL, 1, "the set was collected");
+  luaL_argcheck(L, s->seen != nullptr, 1, "the set was collected");
   return s;
 }
 
 struct seen *bind_check_seen(lua_State *L, int argument)
 {
   const struct set *s = luaL_checkudata(L, argument, SEEN_TYPE);
-  luaL_argcheck(L, s->seen != NULL, argument, "the set was collected");
+  luaL_argcheck(L, s->seen != nullptr, argument, "the set was collected");
   return s->seen;
 }
 
 static struct slice items(const struct value_splice *self)
 {
   const struct set *s = (const struct set *)self;
-  return s->seen == NULL ? SLICE("") : seen_since(s->seen, 0);
+  return s->seen == nullptr ? SLICE("") : seen_since(s->seen, 0);
 }
 
 /* Pushes and returns the canonical text of a value. Raises if it cannot be encoded. */
@@ -143,7 +143,7 @@ static lua_Integer add_all(lua_State *L, struct set *s, int list)
 static int is_from_peer(const struct node *n)
 {
   const struct task *t = n->current;
-  return t != NULL && t->kind == TASK_MESSAGE && !t->message.msg_id.is_there &&
+  return t != nullptr && t->kind == TASK_MESSAGE && !t->message.msg_id.is_there &&
          !task_serves_client(n);
 }
 
@@ -156,7 +156,7 @@ static int merge(lua_State *L)
   const struct node *n = node_of(L);
   intake_check(L);
   const lua_Integer count = add_all(L, s, 2);
-  if (count > 0 && n != NULL && n->gate.is_used && !is_from_peer(n))
+  if (count > 0 && n != nullptr && n->gate.is_used && !is_from_peer(n))
     s->added_version = seen_count(s->seen);
   lua_pushinteger(L, count);
   return 1;
@@ -333,7 +333,7 @@ static int collect(lua_State *L)
   struct set *s = bind_check_self(L, SEEN_TYPE);
   collection_remove(&s->collection);
   seen_free(s->seen);
-  s->seen = NULL;
+  s->seen = nullptr;
   state_charge(L, &s->charged, 0);
   return 0;
 }
@@ -364,10 +364,10 @@ static int new_set(lua_State *L)
   *s = (struct set){.splice = {items}, .collection = {.size = size_of, .sample = sample}};
   luaL_setmetatable(L, SEEN_TYPE);
   s->seen = seen_new();
-  if (s->seen == NULL)
+  if (s->seen == nullptr)
     return luaL_error(L, "out of memory");
   task_note_effect(node_of(L)); /* a read may fill a set of its own, even in a full memory */
-  if (node_of(L) != NULL)
+  if (node_of(L) != nullptr)
     collection_add(&node_of(L)->collections, &s->collection);
   charge(L, s);
   if (!lua_isnil(L, 1))
@@ -380,13 +380,13 @@ int bind_seen(lua_State *L)
   static const luaL_Reg methods[] = {
     {"add", add},       {"difference", difference}, {"digest", digest},
     {"has", has},       {"merge", merge},           {"since", since},
-    {"values", values}, {"version", version},       {NULL, NULL}};
+    {"values", values}, {"version", version},       {nullptr, nullptr}};
   static const luaL_Reg meta[] = {
     {"__len", version},   {"__newindex", refuse_change},
     {"__pairs", iterate}, {"__tostring", to_string},
-    {"__gc", collect},    {VALUE_SPLICE_FIELD, NULL}, /* a mark, not a function */
-    {NULL, NULL}};
-  static const luaL_Reg functions[] = {{"new", new_set}, {NULL, NULL}};
+    {"__gc", collect},    {VALUE_SPLICE_FIELD, nullptr}, /* a mark, not a function */
+    {nullptr, nullptr}};
+  static const luaL_Reg functions[] = {{"new", new_set}, {nullptr, nullptr}};
   bind_new_type(L, SEEN_TYPE, meta, methods);
   luaL_getmetatable(L, SEEN_TYPE); // metatable
   lua_pushvalue(L, -1);

@@ -36,7 +36,7 @@ static int is_pipe(lua_State *L)
  * @treturn integer columns; nil if it is not a terminal, or the width is unknown */
 static int columns(lua_State *L)
 {
-  struct winsize size = {0};
+  struct winsize size = {};
   if (ioctl((int)luaL_checkinteger(L, 1), TIOCGWINSZ, &size) != 0 || size.ws_col == 0)
     return 0;
   lua_pushinteger(L, size.ws_col);
@@ -48,7 +48,7 @@ static int columns(lua_State *L)
  * @treturn integer rows; nil if it is not a terminal, or the height is unknown */
 static int rows(lua_State *L)
 {
-  struct winsize size = {0};
+  struct winsize size = {};
   if (ioctl((int)luaL_checkinteger(L, 1), TIOCGWINSZ, &size) != 0 || size.ws_row == 0)
     return 0;
   lua_pushinteger(L, size.ws_row);
@@ -81,7 +81,7 @@ int bind_terminal(lua_State *L)
 {
   static const luaL_Reg functions[] = {
     {"character_width", character_width}, {"columns", columns}, {"is_pipe", is_pipe},
-    {"is_terminal", is_terminal},         {"rows", rows},       {NULL, NULL}};
+    {"is_terminal", is_terminal},         {"rows", rows},       {nullptr, nullptr}};
   luaL_newlib(L, functions);
   return 1;
 }

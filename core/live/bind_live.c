@@ -90,7 +90,7 @@ static int wrap(lua_State *L)
 {
   const struct slice body = bind_check_slice(L, 1), inbox = bind_check_slice(L, 2),
                      id = bind_check_slice(L, 3);
-  struct bytes scratch = {0};
+  struct bytes scratch = {};
   struct json_reader r;
   json_reader_init(&r, body, JSON_MAX_DEPTH - 1, &scratch);
   int is_plain = is_plain_inbox(inbox) && is_plain_request(&r);
@@ -141,7 +141,7 @@ int bind_live(lua_State *L)
                                        {"is_subject", is_subject},
                                        {"diagnostic", diagnostic},
                                        {"wrap", wrap},
-                                       {NULL, NULL}};
+                                       {nullptr, nullptr}};
   luaL_newlib(L, functions);
   lua_pushinteger(L, SUBJECT_BYTES);
   lua_setfield(L, -2, "SUBJECT_BYTES");

@@ -47,18 +47,19 @@ static const char *reason(natsStatus status)
   natsStatus last = NATS_OK;
   if (status == NATS_SECURE_CONNECTION_WANTED)
     return "tls:// and --ca need a server that requires TLS, and this one does not";
-  const char *why = nats_GetLastError(&last), *place = why == NULL ? NULL : strstr(why, "): ");
-  if (place != NULL)
+  const char *why = nats_GetLastError(&last),
+             *place = why == nullptr ? nullptr : strstr(why, "): ");
+  if (place != nullptr)
     why = place + 3;
-  if (last == status && why != NULL && strcmp(why, HANG_UP) == 0)
+  if (last == status && why != nullptr && strcmp(why, HANG_UP) == 0)
     return HUNG_UP;
-  return last == status && why != NULL && *why != '\0' ? why : natsStatus_GetText(status);
+  return last == status && why != nullptr && *why != '\0' ? why : natsStatus_GetText(status);
 }
 
 int connection_push_result(lua_State *L, const char *what, natsStatus status)
 {
   if (status == NATS_OK)
-    return bind_push_result(L, 1, NULL);
+    return bind_push_result(L, 1, nullptr);
   lua_pushnil(L);
   lua_pushfstring(L, "%s: %s", what, reason(status));
   return 2;
@@ -66,16 +67,16 @@ int connection_push_result(lua_State *L, const char *what, natsStatus status)
 
 const char *connection_denial(const struct connection *c, const char *subject, natsStatus status)
 {
-  const char *why = NULL;
+  const char *why = nullptr;
   if (status != NATS_TIMEOUT ||
       natsConnection_GetLastError(c->requests, &why) != NATS_NOT_PERMITTED)
-    return NULL;
-  return strstr(why, subject) != NULL || strstr(why, "_INBOX.") != NULL ? why : NULL;
+    return nullptr;
+  return strstr(why, subject) != nullptr || strstr(why, "_INBOX.") != nullptr ? why : nullptr;
 }
 
 const char *connection_keep(lua_State *L, int index)
 {
-  const char *text = luaL_optstring(L, index, NULL);
+  const char *text = luaL_optstring(L, index, nullptr);
   lua_pushvalue(L, index);
   lua_getiuservalue(L, 1, 1); // text kept
   lua_insert(L, -2);
@@ -128,7 +129,7 @@ static natsStatus detach(void *self)
 /* Makes the options of one half. Sets `made` only on success. */
 static natsStatus make_options(struct connection *c, int is_polled, natsOptions **made)
 {
-  natsOptions *options = NULL;
+  natsOptions *options = nullptr;
   natsStatus s = natsOptions_Create(&options);
   if (s == NATS_OK)
     s = is_polled ? natsOptions_SetEventLoop(options, c, attach, want_read, want_write, detach)
@@ -150,12 +151,12 @@ static natsStatus make_options(struct connection *c, int is_polled, natsOptions 
  * read the authorities again, since they may have changed. */
 static natsStatus open_messages(struct connection *c)
 {
-  natsStatus s = c->options != NULL ? NATS_OK : make_options(c, 1, &c->options);
+  natsStatus s = c->options != nullptr ? NATS_OK : make_options(c, 1, &c->options);
   if (s == NATS_OK)
     s = servers_connect(&c->servers, c->options, &c->messages);
   if (s == NATS_OK || s == NATS_SSL_ERROR || !servers_require_tls(&c->servers)) {
     natsOptions_Destroy(c->options);
-    c->options = NULL;
+    c->options = nullptr;
   }
   return s;
 }
@@ -163,12 +164,12 @@ static natsStatus open_messages(struct connection *c)
 /* Opens the half for requests, in place of the one that is there. */
 static natsStatus open_requests(struct connection *c)
 {
-  natsConnection *requests = NULL;
-  jsCtx *values = NULL;
+  natsConnection *requests = nullptr;
+  jsCtx *values = nullptr;
   jsOptions options;
   (void)jsOptions_Init(&options);
   options.Wait = ANSWER_MS;
-  natsOptions *login = NULL;
+  natsOptions *login = nullptr;
   natsStatus s = make_options(c, 0, &login);
   if (s == NATS_OK)
     s = servers_connect_again(&c->servers, login, &requests);
@@ -190,7 +191,7 @@ static natsStatus listen_to(struct connection *c, struct subscription *s)
 {
   if (s->has_ended)
     return NATS_OK;
-  return s->group == NULL
+  return s->group == nullptr
            ? natsConnection_SubscribeSync(&s->current, c->messages, s->subject)
            : natsConnection_QueueSubscribeSync(&s->current, c->messages, s->subject, s->group);
 }
@@ -211,13 +212,13 @@ static void close_messages(struct connection *c)
 {
   for (int i = 0; i < c->subscription_count; i++) {
     natsSubscription_Destroy(c->subscriptions[i].current);
-    c->subscriptions[i].current = NULL;
+    c->subscriptions[i].current = nullptr;
   }
   natsConnection_Close(c->messages);
-  if (c->is_detached && c->messages != NULL)
+  if (c->is_detached && c->messages != nullptr)
     finish_detaching(c);
   natsConnection_Destroy(c->messages);
-  c->messages = NULL;
+  c->messages = nullptr;
   c->fd = -1;
   c->is_detached = 0;
 }
@@ -232,9 +233,9 @@ static int is_unreachable(natsStatus s)
 /* A server at max_connections says so, or just hangs up during the login. */
 static int may_be_full(natsStatus s)
 {
-  const char *why = nats_GetLastError(NULL);
-  return s != NATS_OK && why != NULL &&
-         (strstr(why, HANG_UP) != NULL || strstr(why, "connections exceeded") != NULL);
+  const char *why = nats_GetLastError(nullptr);
+  return s != NATS_OK && why != nullptr &&
+         (strstr(why, HANG_UP) != nullptr || strstr(why, "connections exceeded") != nullptr);
 }
 
 static void disconnect(struct connection *c)
@@ -265,9 +266,10 @@ static natsStatus try_next_server(struct connection *c)
 /* Notes what the server has said, if anything. A lost connection needs no explanation. */
 static void note_trouble(struct connection *c, natsConnection *half)
 {
-  const char *why = NULL;
+  const char *why = nullptr;
   natsStatus s = natsConnection_GetLastError(half, &why);
-  if ((s == NATS_ERR || s == NATS_NOT_PERMITTED || s == NATS_CONNECTION_AUTH_FAILED) && why != NULL)
+  if ((s == NATS_ERR || s == NATS_NOT_PERMITTED || s == NATS_CONNECTION_AUTH_FAILED) &&
+      why != nullptr)
     error_set(&c->trouble, "%s", why);
 }
 
@@ -281,7 +283,7 @@ static int has_requests(const struct connection *c)
  * The new half subscribes with its first request. Messages keep flowing meanwhile. */
 static void renew_denied_requests(struct connection *c)
 {
-  const char *why = NULL;
+  const char *why = nullptr;
   if (has_requests(c) && natsConnection_GetLastError(c->requests, &why) == NATS_NOT_PERMITTED) {
     natsConnection_Close(c->requests); /* first, since we may be at max_connections */
     (void)open_requests(c);
@@ -292,12 +294,12 @@ static void renew_denied_requests(struct connection *c)
 static void restore(struct connection *c)
 {
   renew_denied_requests(c);
-  if (c->messages != NULL && (c->is_detached || !has_requests(c))) {
+  if (c->messages != nullptr && (c->is_detached || !has_requests(c))) {
     note_trouble(c, c->requests);
     note_trouble(c, c->messages);
     servers_learn(&c->servers, c->requests);
     disconnect(c);
-  } else if (c->messages == NULL && system_clock_us(CLOCK_MONOTONIC) >= c->next_try_us) {
+  } else if (c->messages == nullptr && system_clock_us(CLOCK_MONOTONIC) >= c->next_try_us) {
     const natsStatus s = try_next_server(c);
     if (s == NATS_OK || ++c->failures >= servers_count(&c->servers)) {
       c->failures = 0;
@@ -390,12 +392,12 @@ static int server(lua_State *L)
   char url[2 * URL_BYTES];
   struct connection *c = check(L);
   url[0] = '\0';
-  if (c->messages != NULL) {
+  if (c->messages != nullptr) {
     note_trouble(c, c->messages);
     (void)natsConnection_GetConnectedUrl(c->messages, url, sizeof url);
   }
-  lua_pushstring(L, url[0] != '\0' && has_requests(c) ? url : NULL);
-  lua_pushstring(L, c->trouble.text[0] != '\0' ? c->trouble.text : NULL);
+  lua_pushstring(L, url[0] != '\0' && has_requests(c) ? url : nullptr);
+  lua_pushstring(L, c->trouble.text[0] != '\0' ? c->trouble.text : nullptr);
   return 2;
 }
 
@@ -422,7 +424,7 @@ static int max_payload(lua_State *L)
 static int unsent(lua_State *L)
 {
   const struct connection *c = check(L);
-  const int count = c->messages == NULL ? 0 : natsConnection_Buffered(c->messages);
+  const int count = c->messages == nullptr ? 0 : natsConnection_Buffered(c->messages);
   lua_pushinteger(L, count < 0 ? 0 : count);
   return 1;
 }
@@ -484,7 +486,7 @@ static struct subscription *find_subscription(struct connection *c, const char *
   for (int i = 0; i < c->subscription_count; i++)
     if (strcmp(c->subscriptions[i].subject, subject) == 0)
       return &c->subscriptions[i];
-  return NULL;
+  return nullptr;
 }
 
 /*** Subscribes to a subject, at this server and at all later ones.
@@ -497,7 +499,7 @@ static int subscribe(lua_State *L)
 {
   struct connection *c = check(L);
   struct subscription *earlier = find_subscription(c, luaL_checkstring(L, 2));
-  if (earlier != NULL && earlier->has_ended) {
+  if (earlier != nullptr && earlier->has_ended) {
     earlier->has_ended = 0;
     const natsStatus status = c->fd < 0 ? NATS_OK : listen_to(c, earlier);
     earlier->has_ended = status != NATS_OK;
@@ -518,10 +520,10 @@ static int subscribe(lua_State *L)
 static int unsubscribe(lua_State *L)
 {
   struct subscription *s = find_subscription(check(L), luaL_checkstring(L, 2));
-  if (s == NULL)
+  if (s == nullptr)
     return luaL_argerror(L, 2, "expected the subject of a subscription");
   natsSubscription_Destroy(s->current);
-  s->current = NULL;
+  s->current = nullptr;
   s->has_ended = 1;
   return 0;
 }
@@ -537,11 +539,11 @@ static void push_text(lua_State *L, natsMsg *message)
  * receiver. An empty subscription is not asked, since the library would format an error. */
 static natsMsg *take_message(natsSubscription *subscription)
 {
-  natsMsg *message = NULL;
+  natsMsg *message = nullptr;
   natsStatus s = NATS_NO_RESPONDERS;
   int count = 0;
   while ((s == NATS_NO_RESPONDERS || s == NATS_SLOW_CONSUMER) &&
-         natsSubscription_GetPending(subscription, &count, NULL) == NATS_OK && count > 0)
+         natsSubscription_GetPending(subscription, &count, nullptr) == NATS_OK && count > 0)
     s = natsSubscription_NextMsg(&message, subscription, 0);
   return message;
 }
@@ -554,11 +556,11 @@ static natsMsg *take_message(natsSubscription *subscription)
 static int next(lua_State *L)
 {
   struct connection *c = check(L);
-  natsMsg *message = NULL;
-  for (int i = 0; i < c->subscription_count && message == NULL; i++)
-    if (c->subscriptions[i].current != NULL)
+  natsMsg *message = nullptr;
+  for (int i = 0; i < c->subscription_count && message == nullptr; i++)
+    if (c->subscriptions[i].current != nullptr)
       message = take_message(c->subscriptions[i].current);
-  if (message == NULL)
+  if (message == nullptr)
     return 0;
   lua_pushstring(L, natsMsg_GetReply(message));   // reply
   lua_pushstring(L, natsMsg_GetSubject(message)); // reply subject
@@ -580,18 +582,18 @@ static int send(lua_State *L)
   struct connection *c = check(L);
   const char *subject = luaL_checkstring(L, 2);
   struct slice text = bind_check_slice(L, 3);
-  const char *inbox = luaL_optstring(L, 4, NULL);
+  const char *inbox = luaL_optstring(L, 4, nullptr);
   struct error e;
-  if (c->fd < 0 || c->messages == NULL)
+  if (c->fd < 0 || c->messages == nullptr)
     return bind_push_result(L, error_set(&e, "there is no server"), &e);
   if (natsConnection_Buffered(c->messages) > UNSENT_BYTES)
     return bind_push_result(L, error_set(&e, "the server takes messages too slowly"), &e);
   const int length = (int)text.length;
-  natsStatus s = inbox == NULL
+  natsStatus s = inbox == nullptr
                    ? natsConnection_Publish(c->messages, subject, text.data, length)
                    : natsConnection_PublishRequest(c->messages, subject, inbox, text.data, length);
   if (s == NATS_OK)
-    return bind_push_result(L, 1, NULL);
+    return bind_push_result(L, 1, nullptr);
   if (s != NATS_MAX_PAYLOAD)
     return bind_push_result(L, error_set(&e, "%s", reason(s)), &e);
   error_set(&e, "%zu bytes are more than the server allows: max_payload is %" PRId64, text.length,
@@ -612,7 +614,7 @@ static int send(lua_State *L)
  * @treturn[2] boolean true if a permission is missing */
 static int ask(lua_State *L)
 {
-  natsMsg *answer = NULL;
+  natsMsg *answer = nullptr;
   struct connection *c = check(L);
   const char *subject = luaL_checkstring(L, 2);
   struct slice text = bind_check_slice(L, 3);
@@ -621,9 +623,9 @@ static int ask(lua_State *L)
   if (s != NATS_OK) {
     const char *denial = connection_denial(c, subject, s);
     lua_pushnil(L);
-    lua_pushstring(L, denial != NULL ? denial : natsStatus_GetText(s));
+    lua_pushstring(L, denial != nullptr ? denial : natsStatus_GetText(s));
     lua_pushboolean(L, s == NATS_NO_RESPONDERS);
-    lua_pushboolean(L, denial != NULL);
+    lua_pushboolean(L, denial != nullptr);
     return 4;
   }
   push_text(L, answer);
@@ -646,8 +648,8 @@ void bind_connection(lua_State *L)
                                      {"unsubscribe", unsubscribe},
                                      {"use_bucket", values_use_bucket},
                                      {"wait", wait_for_events},
-                                     {NULL, NULL}};
-  static const luaL_Reg meta[] = {{"__gc", close_connection}, {NULL, NULL}};
+                                     {nullptr, nullptr}};
+  static const luaL_Reg meta[] = {{"__gc", close_connection}, {nullptr, nullptr}};
   bind_new_type(L, CONNECTION_TYPE, meta, methods);
   lua_pushcfunction(L, connect_to);
 }

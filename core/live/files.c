@@ -37,7 +37,7 @@ static int sync_parent(const char *path)
 {
   char parent[PATH_MAX] = ".";
   const char *slash = strrchr(path, '/');
-  if (slash != NULL)
+  if (slash != nullptr)
     (void)snprintf(parent, sizeof parent, "%.*s/", (int)(slash - path), path);
   const int fd = open(parent, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
   if (fd < 0)
@@ -74,7 +74,7 @@ static int make_folder(lua_State *L)
       lua_settop(L, 1);
       result = make_one_folder(lua_pushlstring(L, path.data, end));
     }
-  return luaL_fileresult(L, result == 0, NULL);
+  return luaL_fileresult(L, result == 0, nullptr);
 }
 
 /* Returns whether the name is anything but a tree of empty folders. An unreadable one may be. */
@@ -83,13 +83,13 @@ static int is_filled(int parent_fd, const char *name, int depth)
   const int fd = openat(parent_fd, name, O_RDONLY | O_DIRECTORY | O_CLOEXEC | O_NONBLOCK);
   if (fd < 0)
     return depth > 0 || (errno != ENOENT && errno != ENOTDIR);
-  DIR *folder = depth < MAX_DEPTH ? fdopendir(fd) : NULL;
-  if (folder == NULL) {
+  DIR *folder = depth < MAX_DEPTH ? fdopendir(fd) : nullptr;
+  if (folder == nullptr) {
     (void)close(fd);
     return 1;
   }
   int has_file = 0;
-  for (const struct dirent *entry; !has_file && (entry = readdir(folder)) != NULL;)
+  for (const struct dirent *entry; !has_file && (entry = readdir(folder)) != nullptr;)
     if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0)
       has_file = is_filled(fd, entry->d_name, depth + 1);
   (void)closedir(folder);
@@ -143,7 +143,7 @@ static int lock(lua_State *L)
   lua_setiuservalue(L, -2, 1);
   l->fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
   if (l->fd < 0)
-    return luaL_fileresult(L, 0, NULL);
+    return luaL_fileresult(L, 0, nullptr);
   /* The holder may have replaced the file since we opened it. It then locks the new file. */
   if (try_lock(l->fd) && is_named(l->fd, path))
     return 1;
@@ -177,25 +177,26 @@ static int replace(lua_State *L)
   (void)unlink(draft); /* a crash may have left one */
   const int fd = open(draft, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
   if (fd < 0)
-    return luaL_fileresult(L, 0, NULL);
+    return luaL_fileresult(L, 0, nullptr);
   if (!try_lock(fd) || write_durably(fd, text) != 0 || rename(draft, path) != 0) {
     const int error = errno;
     (void)unlink(draft);
     (void)close(fd);
     errno = error;
-    return luaL_fileresult(L, 0, NULL);
+    return luaL_fileresult(L, 0, nullptr);
   }
   (void)close(l->fd);
   l->fd = fd;
-  return luaL_fileresult(L, sync_parent(path) == 0, NULL);
+  return luaL_fileresult(L, sync_parent(path) == 0, nullptr);
 }
 
 void bind_files(lua_State *L)
 {
   static const luaL_Reg functions[] = {
-    {"has_files", has_files}, {"lock", lock}, {"make_folder", make_folder}, {NULL, NULL}};
-  static const luaL_Reg methods[] = {{"close", close_lock}, {"replace", replace}, {NULL, NULL}};
-  static const luaL_Reg meta[] = {{"__gc", close_lock}, {NULL, NULL}};
+    {"has_files", has_files}, {"lock", lock}, {"make_folder", make_folder}, {nullptr, nullptr}};
+  static const luaL_Reg methods[] = {
+    {"close", close_lock}, {"replace", replace}, {nullptr, nullptr}};
+  static const luaL_Reg meta[] = {{"__gc", close_lock}, {nullptr, nullptr}};
   bind_new_type(L, LOCK_TYPE, meta, methods);
   luaL_setfuncs(L, functions, 0);
 }

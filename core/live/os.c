@@ -30,7 +30,7 @@ static void catch_signal(int number)
 {
   struct sigaction action = {.sa_handler = take_note, .sa_flags = SA_RESTART};
   (void)sigemptyset(&action.sa_mask);
-  (void)sigaction(number, &action, NULL);
+  (void)sigaction(number, &action, nullptr);
 }
 
 void os_catch_usr1(void)
@@ -44,7 +44,7 @@ static int catch_signals(lua_State *L)
 {
   struct sigaction inherited;
   (void)L;
-  if (sigaction(SIGHUP, NULL, &inherited) == 0 && inherited.sa_handler != SIG_IGN)
+  if (sigaction(SIGHUP, nullptr, &inherited) == 0 && inherited.sa_handler != SIG_IGN)
     catch_signal(SIGHUP);
   catch_signal(SIGTERM);
   catch_signal(SIGINT);
@@ -107,6 +107,6 @@ void bind_os(lua_State *L)
                                        {"signals", signals},
                                        {"whoami", whoami},
                                        {"write_log", write_log},
-                                       {NULL, NULL}};
+                                       {nullptr, nullptr}};
   luaL_setfuncs(L, functions, 0);
 }

@@ -32,13 +32,13 @@ static int start(lua_State *L)
 {
   luaL_checktype(L, 1, LUA_TTABLE);
   int count = (int)luaL_len(L, 1);
-  char **words = lua_newuserdatauv(L, sizeof *words * ((size_t)count + 1), 0);
-  luaL_checkstack(L, count + 4, NULL);
+  char **words = state_push_array(L, (size_t)count + 1, sizeof *words);
+  luaL_checkstack(L, count + 4, nullptr);
   for (int i = 0; i < count; i++) {
     lua_geti(L, 1, i + 1);
     words[i] = (char *)(uintptr_t)luaL_checkstring(L, -1);
   }
-  words[count] = NULL;
+  words[count] = nullptr;
   struct error e;
   struct process *p = new_process(L);
   if (process_start(p, words, &e) != 0)
@@ -62,7 +62,7 @@ static int parent(lua_State *L)
 
 static void replace_with_spaces(char *at, const char *end, char c)
 {
-  while ((at = memchr(at, c, (size_t)(end - at))) != NULL)
+  while ((at = memchr(at, c, (size_t)(end - at))) != nullptr)
     *at = ' ';
 }
 
@@ -205,7 +205,7 @@ static int ended(lua_State *L)
 
 void bind_processes(lua_State *L)
 {
-  static const luaL_Reg functions[] = {{"parent", parent}, {"start", start}, {NULL, NULL}};
+  static const luaL_Reg functions[] = {{"parent", parent}, {"start", start}, {nullptr, nullptr}};
   static const luaL_Reg methods[] = {{"close_input", close_input},
                                      {"ended", ended},
                                      {"err", err},
@@ -216,8 +216,8 @@ void bind_processes(lua_State *L)
                                      {"pid", pid},
                                      {"progress", progress},
                                      {"send_usr1", send_usr1},
-                                     {NULL, NULL}};
-  static const luaL_Reg meta[] = {{"__gc", kill_process}, {NULL, NULL}};
+                                     {nullptr, nullptr}};
+  static const luaL_Reg meta[] = {{"__gc", kill_process}, {nullptr, nullptr}};
   bind_new_type(L, PROCESS_TYPE, meta, methods);
   luaL_setfuncs(L, functions, 0);
 }

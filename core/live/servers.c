@@ -15,14 +15,14 @@ enum { ESCAPED_BYTES = 6 * URL_BYTES }; /* an escape has six bytes */
 static const char *after_scheme(const char *url)
 {
   const char *end = strchr(url, ':'); /* a later "://" is part of a password */
-  return end != NULL && strncmp(end, "://", strlen("://")) == 0 ? end + strlen("://") : url;
+  return end != nullptr && strncmp(end, "://", strlen("://")) == 0 ? end + strlen("://") : url;
 }
 
 /* Returns the part of a URL from its host on, without the scheme and the login. */
 static const char *host_of(const char *url)
 {
   const char *at = strrchr(after_scheme(url), '@');
-  return at != NULL ? at + 1 : after_scheme(url);
+  return at != nullptr ? at + 1 : after_scheme(url);
 }
 
 /* Returns whether a user would expect encryption from this URL's scheme. */
@@ -44,7 +44,7 @@ int servers_require_tls(const struct servers *servers)
   for (int i = 0; i < servers->given_count; i++)
     if (has_secure_scheme(servers->given[i]))
       return 1;
-  return servers->authorities != NULL;
+  return servers->authorities != nullptr;
 }
 
 static int is_advertised(const struct servers *servers)
@@ -63,7 +63,7 @@ static const char *current_url(const struct servers *servers)
 static struct slice current_login(const struct servers *servers)
 {
   const char *url = current_url(servers);
-  for (int i = 0; i < servers->given_count && strchr(url, '@') == NULL; i++)
+  for (int i = 0; i < servers->given_count && strchr(url, '@') == nullptr; i++)
     url = servers->given[i];
   const size_t length = (size_t)(host_of(url) - after_scheme(url));
   return (struct slice){after_scheme(url), length > 0 ? length - strlen("@") : 0};
@@ -85,16 +85,16 @@ static natsStatus set_login(natsOptions *options, struct slice login)
 {
   char user[ESCAPED_BYTES], password[ESCAPED_BYTES] = "";
   const char *colon = memchr(login.data, ':', login.length);
-  const size_t user_length = colon != NULL ? (size_t)(colon - login.data) : login.length;
+  const size_t user_length = colon != nullptr ? (size_t)(colon - login.data) : login.length;
   escape((struct slice){login.data, user_length}, user);
-  if (colon != NULL)
+  if (colon != nullptr)
     escape((struct slice){colon + 1, login.length - user_length - 1}, password);
   const int has_password = password[0] != '\0';
-  const natsStatus s =
-    natsOptions_SetUserInfo(options, has_password ? user : NULL, has_password ? password : NULL);
+  const natsStatus s = natsOptions_SetUserInfo(options, has_password ? user : nullptr,
+                                               has_password ? password : nullptr);
   if (s != NATS_OK)
     return s;
-  return natsOptions_SetToken(options, !has_password && user[0] != '\0' ? user : NULL);
+  return natsOptions_SetToken(options, !has_password && user[0] != '\0' ? user : nullptr);
 }
 
 /* Returns whether the server has closed the socket during the TLS handshake. The library reports
@@ -102,10 +102,10 @@ static natsStatus set_login(natsOptions *options, struct slice login)
  * max_connections first sends its error in plain text, which OpenSSL takes for a wrong version. */
 static int has_hung_up(void)
 {
-  const char *why = nats_GetLastError(NULL);
-  return why != NULL &&
-         (strstr(why, "unexpected eof") != NULL || strstr(why, "handshake error: (null)") != NULL ||
-          strstr(why, "wrong version number") != NULL);
+  const char *why = nats_GetLastError(nullptr);
+  return why != nullptr && (strstr(why, "unexpected eof") != nullptr ||
+                            strstr(why, "handshake error: (null)") != nullptr ||
+                            strstr(why, "wrong version number") != nullptr);
 }
 
 static natsStatus connect_in_time(natsOptions *options, natsConnection **connection)
@@ -136,9 +136,9 @@ static natsStatus expect_host(natsOptions *options, const char *url)
 natsStatus servers_secure(const struct servers *servers, natsOptions *options)
 {
   natsStatus s = servers_require_tls(servers) ? natsOptions_SetSecure(options, true) : NATS_OK;
-  if (s == NATS_OK && servers->credentials != NULL)
-    s = natsOptions_SetUserCredentialsFromFiles(options, servers->credentials, NULL);
-  if (s == NATS_OK && servers->authorities != NULL)
+  if (s == NATS_OK && servers->credentials != nullptr)
+    s = natsOptions_SetUserCredentialsFromFiles(options, servers->credentials, nullptr);
+  if (s == NATS_OK && servers->authorities != nullptr)
     s = natsOptions_LoadCATrustedCertificates(options, servers->authorities);
   return s;
 }
@@ -151,7 +151,7 @@ static natsStatus configure(const struct servers *servers, natsOptions *options)
   natsStatus s = natsOptions_SetURL(options, url);
   if (s == NATS_OK)
     s = set_login(options, current_login(servers));
-  if (s == NATS_OK && servers->certified != NULL)
+  if (s == NATS_OK && servers->certified != nullptr)
     s = expect_host(options, servers->certified);
   return s;
 }
@@ -159,7 +159,7 @@ static natsStatus configure(const struct servers *servers, natsOptions *options)
 natsStatus servers_connect(struct servers *servers, natsOptions *options,
                            natsConnection **connection)
 {
-  servers->certified = servers_require_tls(servers) ? current_url(servers) : NULL;
+  servers->certified = servers_require_tls(servers) ? current_url(servers) : nullptr;
   natsStatus s = configure(servers, options);
   if (s != NATS_OK)
     return s;
@@ -205,7 +205,7 @@ static int is_given(const struct servers *servers, const char *url)
 
 void servers_learn(struct servers *servers, natsConnection *connection)
 {
-  char **urls = NULL;
+  char **urls = nullptr;
   int count = 0;
   if (natsConnection_GetServers(connection, &urls, &count) != NATS_OK)
     return;
@@ -226,7 +226,7 @@ void servers_forget(struct servers *servers)
   for (int i = 0; i < servers->advertised_count; i++)
     free(servers->advertised[i]);
   free(servers->advertised);
-  servers->advertised = NULL;
-  servers->certified = NULL;
+  servers->advertised = nullptr;
+  servers->certified = nullptr;
   servers->advertised_count = 0;
 }

@@ -25,7 +25,7 @@ static void *watch(void *unused)
   int unsent = 0;
   int64_t spared_until_us = 0;
   for (;;) {
-    (void)poll(NULL, 0, LOOK_MS);
+    (void)poll(nullptr, 0, LOOK_MS);
     const int64_t now_us = system_clock_us(CLOCK_MONOTONIC);
     const int fd = socket_fd, unsent_before = unsent;
     if (fd < 0 || ioctl(fd, TIOCOUTQ, &unsent) != 0)
@@ -46,9 +46,9 @@ int unblock_start(void)
   if (is_started)
     return 0;
   (void)sigemptyset(&action.sa_mask);
-  (void)sigaction(SIGURG, &action, NULL);
+  (void)sigaction(SIGURG, &action, nullptr);
   watched = pthread_self();
-  const int failure = pthread_create(&thread, NULL, watch, NULL);
+  const int failure = pthread_create(&thread, nullptr, watch, nullptr);
   is_started = failure == 0;
   return is_started ? pthread_detach(thread) : failure;
 }

@@ -15,7 +15,7 @@ static struct connection *check(lua_State *L)
 static const char *push_subject(lua_State *L, const char *key)
 {
   const struct connection *c = check(L);
-  luaL_argcheck(L, c->bucket != NULL, 1, "call use_bucket first");
+  luaL_argcheck(L, c->bucket != nullptr, 1, "call use_bucket first");
   return lua_pushfstring(L, "$KV.%s.%s", c->bucket, key);
 }
 
@@ -33,16 +33,16 @@ int values_use_bucket(lua_State *L)
  * no error codes of their own, so we match the error's text. */
 static const char *reached_limit(jsErrCode code)
 {
-  const char *text = nats_GetLastError(NULL);
+  const char *text = nats_GetLastError(nullptr);
   if (code == JSInsufficientResourcesErr)
     return "the server's max_file_store or max_memory_store";
   if (code == JSAccountResourcesExceededErr)
     return "the account's storage limit";
-  if (code != JSStreamStoreFailedErr || text == NULL)
-    return NULL;
-  if (strstr(text, "maximum bytes exceeded") != NULL)
+  if (code != JSStreamStoreFailedErr || text == nullptr)
+    return nullptr;
+  if (strstr(text, "maximum bytes exceeded") != nullptr)
     return "the stream's max_bytes";
-  return strstr(text, "maximum messages exceeded") != NULL ? "the stream's max_msgs" : NULL;
+  return strstr(text, "maximum messages exceeded") != nullptr ? "the stream's max_msgs" : nullptr;
 }
 
 /* Returns whether a put has failed because another put came first. NATS 2.11 adds codes for an
@@ -58,14 +58,14 @@ static int push_put_error(lua_State *L, const char *subject, natsStatus status, 
 {
   const struct connection *c = check(L);
   const char *limit = reached_limit(code), *denial = connection_denial(c, subject, status);
-  if (limit == NULL && denial == NULL)
+  if (limit == nullptr && denial == nullptr)
     return connection_push_result(L, c->bucket, status);
   lua_pushnil(L);
-  if (limit != NULL)
+  if (limit != nullptr)
     lua_pushfstring(L, "the store of the bucket %s is full: raise %s", c->bucket, limit);
   else
     lua_pushstring(L, denial);
-  lua_pushboolean(L, limit != NULL);
+  lua_pushboolean(L, limit != nullptr);
   lua_pushboolean(L, code == JSAccountResourcesExceededErr);
   return 4;
 }
@@ -79,12 +79,12 @@ static int push_put_error(lua_State *L, const char *subject, natsStatus status, 
  * @treturn[2] string what went wrong; nil: there is no value */
 int values_get(lua_State *L)
 {
-  natsMsg *message = NULL; /* the key's last message; its sequence number is the revision */
+  natsMsg *message = nullptr; /* the key's last message; its sequence number is the revision */
   const struct connection *c = check(L);
   const char *subject = push_subject(L, luaL_checkstring(L, 2));
   jsErrCode code = 0;
   natsStatus s = js_GetLastMsg(&message, c->values, lua_pushfstring(L, "KV_%s", c->bucket), subject,
-                               NULL, &code);
+                               nullptr, &code);
   if (code == JSNoMessageFoundErr)
     return 0;
   if (s != NATS_OK)
@@ -119,7 +119,7 @@ int values_put(lua_State *L)
   const lua_Integer revision = luaL_optinteger(L, 4, 0);
   const int is_conditional = !lua_isnoneornil(L, 4), needs_id = lua_toboolean(L, 5);
   const char *subject = push_subject(L, key);
-  jsPubAck *done = NULL;
+  jsPubAck *done = nullptr;
   jsPubOptions options;
   jsErrCode code = 0;
   (void)jsPubOptions_Init(&options);
@@ -155,5 +155,5 @@ int values_purge(lua_State *L)
   (void)jsOptions_Init(&options);
   options.Stream.Purge.Subject = push_subject(L, lua_pushfstring(L, "%s.>", word));
   const char *stream = lua_pushfstring(L, "KV_%s", c->bucket);
-  return connection_push_result(L, word, js_PurgeStream(c->values, stream, &options, NULL));
+  return connection_push_result(L, word, js_PurgeStream(c->values, stream, &options, nullptr));
 }

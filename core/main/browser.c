@@ -10,7 +10,7 @@ int main(int argc, char **argv)
   static lua_State *L;
   struct error e;
   const struct state_options options = {.open_modules = bind_all_modules, .root = "."};
-  if (L == NULL && (L = state_new(&options, &e)) == NULL) {
+  if (L == nullptr && (L = state_new(&options, &e)) == nullptr) {
     fprintf(stderr, "%s\n", e.text);
     return 1;
   }

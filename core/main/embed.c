@@ -1,7 +1,7 @@
-/* A build tool. `embed [--compile] FILE..` prints C source that contains the files for the
- * executable's bundle; see embedded.h. It adds a file called `id`, with a hash of all the others.
- * --compile also adds the bytecode of the modules, which works only in an executable that has the
- * same Lua as this tool. */
+/* A build tool. `embed [--compile] DATA FILE..` packs the files for the executable's bundle into
+ * the file DATA. It prints C source that embeds DATA from its own folder, and lists the files; see
+ * embedded.h. It adds a file called `id`, with a hash of all the others. --compile also adds the
+ * bytecode of the modules, which works only in an executable that has the same Lua as this tool. */
 #include "base/bundle.h"
 #include "base/hash.h"
 #include "base/lz.h"
@@ -11,13 +11,11 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-enum { BYTES_A_LINE = 32 };
-
 static int read_file(const char *path, struct bytes *content)
 {
   char block[4096];
   FILE *file = fopen(path, "rb");
-  if (file == NULL)
+  if (file == nullptr)
     return -1;
   int result = 0;
   while (result == 0 && !feof(file)) {
@@ -31,32 +29,33 @@ static void print_string(struct slice s)
 {
   putchar('"');
   for (size_t i = 0; i < s.length; i++)
-    printf("%s\\%o", i > 0 && i % BYTES_A_LINE == 0 ? "\"\n\"" : "", (unsigned char)s.data[i]);
+    printf("\\%o", (unsigned char)s.data[i]);
   putchar('"');
 }
 
-/* Prints the packed bytes and their size, as two fields of an entry. */
-static int print_packed(struct slice content)
+/* Appends the packed bytes to `data`, and prints their place and size as two fields of an entry. */
+static int print_packed(FILE *data, struct slice content)
 {
-  struct bytes packed = {0};
+  struct bytes packed = {};
   int result = lz_pack(content, &packed);
-  print_string((struct slice){packed.data, packed.length});
-  printf(", %zu", content.length);
+  printf("(const char *)data + %ld, %zu", ftell(data), content.length);
+  if (result == 0 && fwrite(packed.data, 1, packed.length, data) != packed.length)
+    result = -1;
   bytes_free(&packed);
   return result;
 }
 
-static int print_entry(const char *name, struct slice content, struct slice code)
+static int print_entry(FILE *data, const char *name, struct slice content, struct slice code)
 {
   printf("{BUNDLE_ROOT \"/\" ");
   print_string(slice_of(name));
-  printf(",\n");
-  int result = print_packed(content);
-  printf(",\n");
+  printf(", ");
+  int result = print_packed(data, content);
+  printf(", ");
   if (code.length == 0)
-    printf("NULL, 0");
+    printf("nullptr, 0");
   else if (result == 0)
-    result = print_packed(code);
+    result = print_packed(data, code);
   printf("},\n");
   return result;
 }
@@ -67,7 +66,7 @@ static int is_module(const char *path)
 {
   const char *extension = strrchr(path, '.');
   return strncmp(path, "lua/", strlen("lua/")) == 0 &&
-         strncmp(path, "lua/types/", strlen("lua/types/")) != 0 && extension != NULL &&
+         strncmp(path, "lua/types/", strlen("lua/types/")) != 0 && extension != nullptr &&
          strcmp(extension, ".lua") == 0;
 }
 
@@ -82,7 +81,7 @@ static int append_code(lua_State *L, const void *data, size_t length, void *code
 static int compile(const char *path, struct slice source, struct bytes *code)
 {
   lua_State *L = luaL_newstate();
-  if (L == NULL)
+  if (L == nullptr)
     return -1;
   const char *name = lua_pushfstring(L, "@" BUNDLE_ROOT "/%s", path);
   int status = luaL_loadbufferx(L, source.data, source.length, name, "t");
@@ -92,16 +91,16 @@ static int compile(const char *path, struct slice source, struct bytes *code)
   return status == LUA_ERRMEM ? -1 : 0;
 }
 
-static int embed_file(const char *path, int compiles, uint64_t *hash)
+static int embed_file(FILE *data, const char *path, bool compiles, uint64_t *hash)
 {
-  struct bytes content = {0}, code = {0};
+  struct bytes content = {}, code = {};
   int result = read_file(path, &content);
   struct slice source = {content.data, content.length};
   if (result == 0 && compiles && is_module(path))
     result = compile(path, source, &code);
   /* Skip empty files: some systems cannot open them from memory. */
   if (result == 0 && source.length > 0) {
-    result = print_entry(path, source, (struct slice){code.data, code.length});
+    result = print_entry(data, path, source, (struct slice){code.data, code.length});
     *hash = hash_bytes(source.data, source.length, hash_bytes(path, strlen(path), *hash));
   }
   bytes_free(&content);
@@ -112,16 +111,28 @@ static int embed_file(const char *path, int compiles, uint64_t *hash)
 int main(int argc, char **argv)
 {
   uint64_t hash = 0;
-  int compiles = argc > 1 && strcmp(argv[1], "--compile") == 0;
-  puts("#include \"main/embedded.h\"\nconst struct bundle_file embedded_files[] = {");
-  for (int i = 1 + compiles; i < argc; i++) {
-    if (embed_file(argv[i], compiles, &hash) != 0) {
+  const bool compiles = argc > 1 && strcmp(argv[1], "--compile") == 0;
+  const int first = compiles ? 2 : 1;
+  FILE *data = first < argc ? fopen(argv[first], "wb") : nullptr;
+  if (data == nullptr) {
+    perror("embed: cannot write the data");
+    return 1;
+  }
+  const char *slash = strrchr(argv[first], '/');
+  printf("#include \"main/embedded.h\"\n"
+         "static const unsigned char data[] = {\n#embed \"%s\"\n};\n"
+         "const struct bundle_file embedded_files[] = {\n",
+         slash == nullptr ? argv[first] : slash + 1);
+  int result = 0;
+  for (int i = first + 1; result == 0 && i < argc; i++) {
+    result = embed_file(data, argv[i], compiles, &hash);
+    if (result != 0)
       perror(argv[i]);
-      return 1;
-    }
   }
   char id[17];
   (void)snprintf(id, sizeof id, "%016" PRIx64, hash);
-  return print_entry("id", slice_of(id), (struct slice){0}) != 0 || puts("{0}};") < 0 ||
-         fflush(stdout) != 0;
+  if (result == 0)
+    result = print_entry(data, "id", slice_of(id), (struct slice){});
+  printf("{}}; /* %s */\n", id);
+  return fclose(data) != 0 || fflush(stdout) != 0 || result != 0;
 }

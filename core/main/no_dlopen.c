@@ -9,7 +9,7 @@ void *__wrap_dlopen(const char *path, int flags)
 {
   (void)path;
   (void)flags;
-  return NULL;
+  return nullptr;
 }
 
 const char *__wrap_dlerror(void)

@@ -2,4 +2,4 @@
  * instead. */
 #include "main/embedded.h"
 
-const struct bundle_file embedded_files[] = {{0}};
+const struct bundle_file embedded_files[] = {{}};

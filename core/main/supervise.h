@@ -5,6 +5,6 @@
 #define HEARSAY_MAIN_SUPERVISE_H
 
 /* A weak symbol, which is NULL in a build without the supervisor. */
-int supervisor_main(int count, char **words) __attribute__((weak));
+[[gnu::weak]] int supervisor_main(int count, char **words);
 
 #endif

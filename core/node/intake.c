@@ -66,8 +66,8 @@ static void refuse(struct node *n, lua_State *L)
 void intake_check(lua_State *L)
 {
   struct node *n = node_of(L);
-  struct task *t = n == NULL ? NULL : n->current;
-  if (t == NULL || t->may_add_data)
+  struct task *t = n == nullptr ? nullptr : n->current;
+  if (t == nullptr || t->may_add_data)
     return;
   const int may_be_full = n->intake.is_forced_full || !has_room(n, state_data(L)->memory.used_bytes,
                                                                 (size_t)n->limits.memory_bytes);

@@ -23,7 +23,7 @@ int message_set_id(struct node *n, struct slice id)
 /* Only the messages of tasks wait at the gate. The host's own refusals depend on no data. */
 static int must_wait(const struct node *n)
 {
-  return gate_is_closed(&n->gate) && n->current != NULL;
+  return gate_is_closed(&n->gate) && n->current != nullptr;
 }
 
 static int is_error(lua_State *L, int body)

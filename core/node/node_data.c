@@ -6,7 +6,7 @@
 void node_log(struct node *n, struct slice text)
 {
   const long long ms = (n->now_us - n->started_us) / 1000;
-  struct bytes line = {0};
+  struct bytes line = {};
   struct slice id = n->id.length > 0 ? bytes_slice(&n->id) : SLICE("node");
   const int result =
     bytes_format(&line, "%5lld.%03lld %.*s ", ms / 1000, ms % 1000, (int)id.length, id.data);

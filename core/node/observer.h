@@ -74,7 +74,7 @@ struct node_observer {
 /* Reports an event of the node `n`. The other arguments initialise a struct node_event, and are not
  * evaluated unless the node has an observer. */
 #define OBSERVER_NOTE(n, ...) \
-  ((n)->observer.note == NULL \
+  ((n)->observer.note == nullptr \
      ? (void)0 \
      : (n)->observer.note((n)->observer.ctx, &(const struct node_event){.kind = __VA_ARGS__}))
 

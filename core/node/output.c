@@ -6,7 +6,7 @@
 int output_write_error(struct node *n, struct slice src, struct slice dest, int64_t in_reply_to,
                        int64_t code, struct slice text)
 {
-  struct bytes body = {0};
+  struct bytes body = {};
   n->out.length = 0;
   const int has_failed =
     bytes_format(&body, "{\"in_reply_to\":%lld,\"type\":\"error\",\"code\":%lld,\"text\":",

@@ -10,7 +10,7 @@ enum { ERROR_TEMPORARILY_UNAVAILABLE = 11, ERROR_MALFORMED_REQUEST = 12, ERROR_C
 /* Hands a line to the platform. Returns 0, or -1 on out of memory. */
 static inline int output_transmit(struct node *n, struct slice dest, struct slice line)
 {
-  if (n->trace != NULL)
+  if (n->trace != nullptr)
     n->trace(n->trace_ctx, 1, line);
   n->sent_count++;
   return n->platform.vtable->send(n->platform.ctx, dest, line);

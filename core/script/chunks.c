@@ -22,7 +22,7 @@ void chunks_on_look(void (*note)(const char *path))
 
 void chunks_note_look(const char *path)
 {
-  if (on_look != NULL)
+  if (on_look != nullptr)
     on_look(path);
 }
 
@@ -44,12 +44,12 @@ static int append_code(lua_State *L, const void *data, size_t length, void *code
 static int compile(struct chunk *c, struct source *s, const char *name, struct error *e)
 {
   lua_State *compiler = luaL_newstate();
-  int status = compiler == NULL ? LUA_ERRMEM : lua_load(compiler, read_source, s, name, "t");
+  int status = compiler == nullptr ? LUA_ERRMEM : lua_load(compiler, read_source, s, name, "t");
   if (status == LUA_OK && lua_dump(compiler, append_code, &c->code, 0) != 0)
     status = LUA_ERRMEM;
   if (status == LUA_ERRSYNTAX)
     error_set(e, "%s", lua_tostring(compiler, -1));
-  if (compiler != NULL)
+  if (compiler != nullptr)
     lua_close(compiler);
   return status;
 }
@@ -57,19 +57,19 @@ static int compile(struct chunk *c, struct source *s, const char *name, struct e
 int chunks_load(struct chunk **chunks, lua_State *L, const char *path, const char *name)
 {
   struct chunk *c = *chunks;
-  while (c != NULL && strcmp(c->path, path) != 0)
+  while (c != nullptr && strcmp(c->path, path) != 0)
     c = c->next;
-  if (c == NULL) {
+  if (c == nullptr) {
     chunks_note_look(path);
     struct source s = {.file = bundle_open(path)};
     struct error e = {"out of memory"};
-    if (s.file == NULL)
+    if (s.file == nullptr)
       return -1;
     /* Skips a byte order mark and a #! line, as luaL_loadfile does. */
     (void)!fscanf(s.file, "\xEF\xBB\xBF");
     (void)!fscanf(s.file, "#%*[^\n]");
     c = calloc(1, sizeof *c + strlen(path) + 1);
-    int status = c == NULL ? LUA_ERRMEM : compile(c, &s, name, &e);
+    int status = c == nullptr ? LUA_ERRMEM : compile(c, &s, name, &e);
     (void)fclose(s.file);
     if (status != LUA_OK) {
       chunks_free(c);
@@ -85,7 +85,7 @@ int chunks_load(struct chunk **chunks, lua_State *L, const char *path, const cha
 
 void chunks_free(struct chunk *chunks)
 {
-  while (chunks != NULL) {
+  while (chunks != nullptr) {
     struct chunk *c = chunks;
     chunks = c->next;
     bytes_free(&c->code);
@@ -95,5 +95,6 @@ void chunks_free(struct chunk *chunks)
 
 int chunks_is_library(const lua_Debug *info)
 {
-  return strstr(info->source, "lua/hearsay/") != NULL && strstr(info->source, "_spec.lua") == NULL;
+  return strstr(info->source, "lua/hearsay/") != nullptr &&
+         strstr(info->source, "_spec.lua") == nullptr;
 }

@@ -62,13 +62,13 @@ static const struct {
 static const char *advice_for(const char *error, const char *line, int is_before_init)
 {
   for (size_t i = 0; i < sizeof habits / sizeof *habits; i++)
-    if (strstr(error, habits[i].error) != NULL && strstr(line, habits[i].line) != NULL)
+    if (strstr(error, habits[i].error) != nullptr && strstr(line, habits[i].line) != nullptr)
       return habits[i].advice;
-  if (is_before_init && strstr(error, "nil") != NULL &&
-      (strstr(line, "node.id") != NULL || strstr(line, "node.peers") != NULL))
+  if (is_before_init && strstr(error, "nil") != nullptr &&
+      (strstr(line, "node.id") != nullptr || strstr(line, "node.peers") != nullptr))
     return "node.id, node.ids and node.peers are nil until init: use them in node.on_init or a "
            "handler";
-  return NULL;
+  return nullptr;
 }
 
 /* Reads the start of line `number` of a file, without its indentation. Returns whether the line has
@@ -76,9 +76,9 @@ static const char *advice_for(const char *error, const char *line, int is_before
 static int read_line(const char *path, long number, struct error *line)
 {
   const char *extension = strrchr(path, '.');
-  FILE *file = extension != NULL && strcmp(extension, ".lua") == 0 ? bundle_open(path) : NULL;
+  FILE *file = extension != nullptr && strcmp(extension, ".lua") == 0 ? bundle_open(path) : nullptr;
   size_t length = 0;
-  if (file == NULL)
+  if (file == nullptr)
     return 0;
   for (int c; number > 0 && length + 1 < sizeof line->text && (c = getc(file)) != EOF;) {
     if (c == '\n')
@@ -118,13 +118,13 @@ static void quote(const char *path, long number, const char *error, int is_befor
     return;
   const char *advice = advice_for(error, line.text, is_before_init), *slash = strrchr(path, '/');
   if (advice == BLOCKS && !has_foreign_block(path, number))
-    advice = NULL;
+    advice = nullptr;
   const char *end = line.text + strlen(line.text), *stop = line.text;
   while (stop < end && stop < line.text + MAX_LINE_BYTES && utf8_printable(stop, end) > 0)
     stop += utf8_printable(stop, end);
-  error_set(to, "\n\t> %s:%ld | %.*s%s%s%s", slash == NULL ? path : slash + 1, number,
+  error_set(to, "\n\t> %s:%ld | %.*s%s%s%s", slash == nullptr ? path : slash + 1, number,
             (int)(stop - line.text), line.text, stop < end ? ".." : "",
-            advice == NULL ? "" : "\n\t> ", advice == NULL ? "" : advice);
+            advice == nullptr ? "" : "\n\t> ", advice == nullptr ? "" : advice);
 }
 
 int excerpt_find_call(lua_State *L, const char *error, lua_Debug *call)
@@ -152,14 +152,14 @@ void excerpt_of_call(const lua_Debug *call, const char *error, struct error *to)
 void excerpt_of_text(const char *error, struct error *to)
 {
   static const char end[] = ".lua:", from[] = "' from file '";
-  const char *second = strstr(error, "\n\t"), *start = second == NULL ? error : second + 2;
+  const char *second = strstr(error, "\n\t"), *start = second == nullptr ? error : second + 2;
   const char *at = strstr(start, end);
   const char *module = strstr(error, from), *module_end = strstr(error, "':\n\t");
   char path[PATH_MAX];
   to->text[0] = '\0';
-  if (at == NULL)
+  if (at == nullptr)
     return;
-  if (module != NULL && module_end != NULL && module + strlen(from) < module_end) {
+  if (module != nullptr && module_end != nullptr && module + strlen(from) < module_end) {
     module += strlen(from);
     (void)snprintf(path, sizeof path, "%.*s", (int)(module_end - module), module);
   } else {
@@ -167,8 +167,8 @@ void excerpt_of_text(const char *error, struct error *to)
   }
   if (at[strlen(end)] == ' ')
     at = strstr(at + 1, end);
-  if (at != NULL)
-    quote(path, strtol(at + strlen(end), NULL, 10), error, 0, to);
+  if (at != nullptr)
+    quote(path, strtol(at + strlen(end), nullptr, 10), error, 0, to);
 }
 
 void excerpt_of_load(lua_State *L, const char *error, struct error *to)
@@ -178,10 +178,10 @@ void excerpt_of_load(lua_State *L, const char *error, struct error *to)
   /* Besides syntax errors, we quote a line only for these errors. Other errors are Hearsay's own
    * messages, and may be about the command line. */
   const int is_of_code =
-    strstr(error, "attempt to ") != NULL || strstr(error, "undeclared global") != NULL ||
-    strstr(error, "bad argument") != NULL || strstr(error, "table index is") != NULL ||
-    strstr(error, "lua/hearsay/") != NULL;
-  if (strstr(error, " near ") != NULL)
+    strstr(error, "attempt to ") != nullptr || strstr(error, "undeclared global") != nullptr ||
+    strstr(error, "bad argument") != nullptr || strstr(error, "table index is") != nullptr ||
+    strstr(error, "lua/hearsay/") != nullptr;
+  if (strstr(error, " near ") != nullptr)
     excerpt_of_text(error, to);
   else if (is_of_code && excerpt_find_call(L, error, &call))
     quote(call.source + 1, call.currentline, error, 1, to);

@@ -64,7 +64,7 @@ static int get(lua_State *L)
 {
   if (is_of_other_lua(L) || !is_guarded(L))
     return 0;
-  return luaL_error(L, "undeclared global '%s'", luaL_tolstring(L, 2, NULL));
+  return luaL_error(L, "undeclared global '%s'", luaL_tolstring(L, 2, nullptr));
 }
 
 static int set(lua_State *L)
@@ -72,7 +72,7 @@ static int set(lua_State *L)
   luaL_checktype(L, 1, LUA_TTABLE);
   lua_settop(L, 3);
   if (!is_of_other_lua(L) && is_guarded(L)) {
-    const char *name = luaL_tolstring(L, 2, NULL);
+    const char *name = luaL_tolstring(L, 2, nullptr);
     return luaL_error(L, "assignment to undeclared global '%s' (write: local %s)", name, name);
   }
   lua_rawset(L, 1);
@@ -81,7 +81,7 @@ static int set(lua_State *L)
 
 void globals_guard(lua_State *L, const char *folder)
 {
-  static const luaL_Reg guards[] = {{"__index", get}, {"__newindex", set}, {NULL, NULL}};
+  static const luaL_Reg guards[] = {{"__index", get}, {"__newindex", set}, {nullptr, nullptr}};
   lua_pushglobaltable(L);      // globals
   luaL_newlibtable(L, guards); // globals metatable
   lua_pushstring(L, folder);

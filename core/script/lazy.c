@@ -44,7 +44,7 @@ static void decode_into(lua_State *L, int list)
 {
   struct slice text;
   struct error e;
-  luaL_checkstack(L, 4, NULL);
+  luaL_checkstack(L, 4, nullptr);
   lua_pushfstring(L, "[%s]", lazy_items(L, list).data); // text
   text.data = lua_tolstring(L, -1, &text.length);
   if (value_decode(L, text, VALUE_WIDE, &e) != 0) // text values
@@ -135,8 +135,11 @@ static int release_first(lua_State *L)
 
 void lazy_open(lua_State *L)
 {
-  static const luaL_Reg methods[] = {
-    {"__index", get}, {"__len", length}, {"__newindex", set}, {"__pairs", iterate}, {NULL, NULL}};
+  static const luaL_Reg methods[] = {{"__index", get},
+                                     {"__len", length},
+                                     {"__newindex", set},
+                                     {"__pairs", iterate},
+                                     {nullptr, nullptr}};
   static const char *const raw[] = {"next", "rawget", "rawlen", "rawset"};
   lua_rawgeti(L, LUA_REGISTRYINDEX, state_data(L)->lazy_mark.reference); // mark
   lua_getglobal(L, "next");

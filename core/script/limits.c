@@ -38,7 +38,7 @@ int limits_take(struct limits *l, const char *option, const char *value, struct 
     o++;
   if (o == end)
     return 0;
-  if (value == NULL)
+  if (value == nullptr)
     value = "";
   char *rest;
   errno = 0;

@@ -68,30 +68,30 @@ unsigned __wrap_luaS_hash(const char *text, size_t length, unsigned seed)
 static const struct arena *arena_of(lua_State *L)
 {
   void *ctx;
-  const struct arena *arena = lua_getallocf(L, &ctx) == arena_allocate ? ctx : NULL;
-  return arena != NULL && arena->space->base != NULL ? arena : NULL;
+  const struct arena *arena = lua_getallocf(L, &ctx) == arena_allocate ? ctx : nullptr;
+  return arena != nullptr && arena->space->base != nullptr ? arena : nullptr;
 }
 
 const void *__wrap_lua_topointer(lua_State *L, int index)
 {
   const void *address = __real_lua_topointer(L, index);
   const struct arena *arena = arena_of(L);
-  return arena == NULL ? address : (const void *)(uintptr_t)arena_offset(arena, address);
+  return arena == nullptr ? address : (const void *)(uintptr_t)arena_offset(arena, address);
 }
 
 const char *__wrap_lua_pushstring(lua_State *L, const char *text)
 {
-  if (hides_paths && text != NULL && strstr(text, "?.") != NULL)
+  if (hides_paths && text != nullptr && strstr(text, "?.") != nullptr)
     text = "";
-  if (text != NULL)
+  if (text != nullptr)
     return lua_pushlstring(L, text, strlen(text));
   lua_pushnil(L);
-  return NULL;
+  return nullptr;
 }
 
 void __wrap_luaL_setfuncs(lua_State *L, const luaL_Reg *functions, int upvalues)
 {
-  if (upvalues == 0 && arena_of(L) != NULL) {
+  if (upvalues == 0 && arena_of(L) != nullptr) {
     lua_pushnil(L);
     upvalues = 1;
   }
@@ -105,7 +105,7 @@ time_t __real_time(time_t *result);
 static int runs_sandboxed(void)
 {
   lua_State *L = watchdog_running();
-  return L != NULL && state_data(L)->is_sandboxed;
+  return L != nullptr && state_data(L)->is_sandboxed;
 }
 
 clock_t __wrap_clock(void)
@@ -115,8 +115,8 @@ clock_t __wrap_clock(void)
 
 time_t __wrap_time(time_t *result)
 {
-  time_t now = runs_sandboxed() ? 0 : __real_time(NULL);
-  if (result != NULL)
+  time_t now = runs_sandboxed() ? 0 : __real_time(nullptr);
+  if (result != nullptr)
     *result = now;
   return now;
 }

@@ -139,7 +139,7 @@ int require_search(lua_State *L)
 {
   const char *name = luaL_checkstring(L, 1);
   char library[PATH_MAX];
-  if (strchr(name, '/') != NULL) {
+  if (strchr(name, '/') != nullptr) {
     lua_pushliteral(L, "the name of a module has no '/'");
     return 1;
   }
@@ -153,7 +153,7 @@ int require_search(lua_State *L)
   int is_found = 0;
   for (size_t at = 0; !is_found && at < folders->length; at += strlen(folders->data + at) + 1)
     is_found = search_folder(L, folders->data + at, folders->data + at, place);
-  if (modules == NULL)
+  if (modules == nullptr)
     return is_found ? 2 : 1;
   if (is_found)
     warn_of_hidden(L, lua_tostring(L, -1), modules->path.data, place);
@@ -178,7 +178,7 @@ static int search_and_warn(lua_State *L)
   lua_pushvalue(L, 1);
   lua_call(L, 1, 2); // function file, or: tried nil
   const char *file = lua_tostring(L, -1);
-  if (file != NULL && strncmp(file, own, strlen(own)) == 0)
+  if (file != nullptr && strncmp(file, own, strlen(own)) == 0)
     warn_of_hidden(L, file, lua_tostring(L, lua_upvalueindex(3)), place);
   return 2;
 }
@@ -224,7 +224,7 @@ void require_add_folder(lua_State *L, const char *folder)
 static int is_below(const char *real_path, const char *folder)
 {
   char real_folder[PATH_MAX];
-  if (realpath(folder, real_folder) == NULL)
+  if (realpath(folder, real_folder) == nullptr)
     return 0;
   const size_t length = strlen(real_folder);
   return strncmp(real_path, real_folder, length) == 0 && (length == 1 || real_path[length] == '/');
@@ -235,10 +235,10 @@ int require_load_file(lua_State *L, const char *path, int skips_cache)
   const struct state_data *d = state_data(L);
   const char *extension = strrchr(path, '.');
   char real_path[PATH_MAX];
-  if (extension == NULL || strcmp(extension, ".lua") != 0)
+  if (extension == nullptr || strcmp(extension, ".lua") != 0)
     return 0;
   chunks_note_look(path);
-  if (realpath(path, real_path) == NULL)
+  if (realpath(path, real_path) == nullptr)
     return 0;
   globals_guard_file(L, path);
   if (!d->is_sandboxed)

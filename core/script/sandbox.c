@@ -115,7 +115,7 @@ static int load_text(lua_State *L)
   const char *mode = luaL_optstring(L, 3, "t");
   if (lua_gettop(L) < 3)
     lua_settop(L, 3);
-  lua_pushstring(L, strchr(mode, 't') != NULL ? "t" : "");
+  lua_pushstring(L, strchr(mode, 't') != nullptr ? "t" : "");
   lua_replace(L, 3);
   return wrap_call_original(L);
 }

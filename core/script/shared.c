@@ -61,12 +61,12 @@ static void push_field(lua_State *L, int at, const struct json_item *item)
  * nothing and returns NULL. */
 static struct view *push_view_of(lua_State *L, int index)
 {
-  if (state_data(L)->shared == NULL || !lua_istable(L, index) || !lua_getmetatable(L, index))
-    return NULL;
+  if (state_data(L)->shared == nullptr || !lua_istable(L, index) || !lua_getmetatable(L, index))
+    return nullptr;
   lua_rawgeti(L, -1, VIEW_SLOT); // metatable view
   lua_remove(L, -2);
-  struct view *v = lua_isuserdata(L, -1) ? luaL_testudata(L, -1, view_name) : NULL;
-  if (v == NULL)
+  struct view *v = lua_isuserdata(L, -1) ? luaL_testudata(L, -1, view_name) : nullptr;
+  if (v == nullptr)
     lua_pop(L, 1);
   return v;
 }
@@ -74,30 +74,30 @@ static struct view *push_view_of(lua_State *L, int index)
 static const struct view *view_of(lua_State *L, int index)
 {
   const struct view *v = push_view_of(L, index);
-  if (v != NULL)
+  if (v != nullptr)
     lua_pop(L, 1); /* the metatable keeps the userdata alive */
   return v;
 }
 
 int shared_is_view(lua_State *L, int index)
 {
-  return view_of(L, index) != NULL;
+  return view_of(L, index) != nullptr;
 }
 
 int shared_is_list(lua_State *L, int index)
 {
   const struct view *v = view_of(L, index);
-  return v != NULL && v->is_list;
+  return v != nullptr && v->is_list;
 }
 
 void shared_fill(lua_State *L, int index)
 {
   index = lua_absindex(L, index);
   const struct view *v = push_view_of(L, index); // view
-  if (v == NULL)
+  if (v == nullptr)
     return;
   const int at = lua_gettop(L);
-  luaL_checkstack(L, 8, NULL);
+  luaL_checkstack(L, 8, nullptr);
   for (size_t i = 0; i < length_of(v); i++) {
     if (v->is_list) {
       push_item(L, v, i);
@@ -134,7 +134,7 @@ static int get(lua_State *L)
     return 0;
   name.data = lua_tolstring(L, 2, &name.length);
   const struct json_item *item = json_index_find(v->index, name);
-  if (item == NULL)
+  if (item == nullptr)
     return 0;
   push_field(L, lua_upvalueindex(1), item);
   return 1;
@@ -165,9 +165,12 @@ static int iterate(lua_State *L)
 
 static void push_view(lua_State *L, struct view view)
 {
-  static const luaL_Reg methods[] = {
-    {"__index", get}, {"__len", length}, {"__newindex", set}, {"__pairs", iterate}, {NULL, NULL}};
-  luaL_checkstack(L, 6, NULL);
+  static const luaL_Reg methods[] = {{"__index", get},
+                                     {"__len", length},
+                                     {"__newindex", set},
+                                     {"__pairs", iterate},
+                                     {nullptr, nullptr}};
+  luaL_checkstack(L, 6, nullptr);
   /* The table has the size that the decoder uses, so that pairs() gives the same order. */
   lua_createtable(L, 0, view.is_list ? 0 : VALUE_USUAL_KEYS);
   lua_createtable(L, 1, 4);                            // table metatable
@@ -186,21 +189,21 @@ static void push_view(lua_State *L, struct view view)
 
 static int is_at_key(const struct json_reader *r, struct slice quoted)
 {
-  return r->key != NULL && (size_t)(r->at - r->key) == quoted.length &&
+  return r->key != nullptr && (size_t)(r->at - r->key) == quoted.length &&
          memcmp(r->key, quoted.data, quoted.length) == 0;
 }
 
 int shared_push(lua_State *L, struct json_reader *r)
 {
   struct shared *s = state_data(L)->shared;
-  struct json_index *index = NULL;
+  struct json_index *index = nullptr;
   if (is_at_key(r, SLICE("\"node_ids\":")))
     index = &s->ids;
   else if (is_at_key(r, SLICE("\"topology\":")))
     index = &s->topology;
   if (index == &s->topology && s->is_total && json_skip_text(r, SLICE(SHARED_TOTAL)))
     push_view(L, (struct view){&s->ids, SIZE_MAX, 0});
-  else if (index != NULL && json_index_skip(index, r) == 1)
+  else if (index != nullptr && json_index_skip(index, r) == 1)
     push_view(L, (struct view){index, SIZE_MAX, index->is_list});
   else
     return 0;
@@ -211,14 +214,14 @@ int shared_push(lua_State *L, struct json_reader *r)
 static const struct json_index *whole_list(lua_State *L, int index)
 {
   const struct view *v = view_of(L, index);
-  return v != NULL && v->is_list && v->skipped == SIZE_MAX ? v->index : NULL;
+  return v != nullptr && v->is_list && v->skipped == SIZE_MAX ? v->index : nullptr;
 }
 
 int shared_push_place(lua_State *L, int index, struct slice id)
 {
   const struct json_index *list = whole_list(L, index);
-  const struct json_item *item = list == NULL ? NULL : json_index_find(list, id);
-  if (item == NULL)
+  const struct json_item *item = list == nullptr ? nullptr : json_index_find(list, id);
+  if (item == nullptr)
     return 0;
   lua_pushinteger(L, (lua_Integer)item->place + 1);
   return 1;
@@ -227,10 +230,10 @@ int shared_push_place(lua_State *L, int index, struct slice id)
 int shared_push_copy(lua_State *L, int index, struct slice left_out)
 {
   const struct json_index *list = whole_list(L, index);
-  if (list == NULL)
+  if (list == nullptr)
     return 0;
   const struct json_item *item = json_index_find(list, left_out);
-  push_view(L, (struct view){list, item == NULL ? SIZE_MAX : item->place, 1});
+  push_view(L, (struct view){list, item == nullptr ? SIZE_MAX : item->place, 1});
   return 1;
 }
 

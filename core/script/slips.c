@@ -38,7 +38,7 @@ static int lacks(lua_State *L, const char *name)
   const int top = lua_gettop(L);
   int is_missing = 0;
   for (int i = 0; i < MAX_CLASSES && !lua_isfunction(L, -1) && !is_missing; i++) {
-    luaL_checkstack(L, 4, NULL);
+    luaL_checkstack(L, 4, nullptr);
     if (lua_istable(L, -1)) {
       lua_pushstring(L, name);
       if (lua_rawget(L, -2) != LUA_TNIL)
@@ -84,7 +84,7 @@ static enum slip slip_of(lua_State *L, const lua_Debug *callee, int is_users_cal
 {
   enum slip slip = NO_SLIP;
   const char *first = lua_getlocal(L, callee, 1); // value
-  if (first == NULL)
+  if (first == nullptr)
     return NO_SLIP;
   const int takes_self = /* the library names the parameter _ if a method ignores it */
     strcmp(first, "self") == 0 ||
@@ -116,7 +116,7 @@ static void push_place(lua_State *L, int level)
 static int is_deliberate(lua_State *L)
 {
   lua_Debug raiser, caller;
-  return get_frame(L, 1, &raiser) && strcmp(raiser.what, "C") == 0 && raiser.name != NULL &&
+  return get_frame(L, 1, &raiser) && strcmp(raiser.what, "C") == 0 && raiser.name != nullptr &&
          strcmp(raiser.name, "error") == 0 && get_frame(L, 2, &caller) && is_users(&caller);
 }
 
@@ -127,14 +127,14 @@ static int explain_call(lua_State *L)
 {
   lua_Debug callee, caller;
   enum slip slip = NO_SLIP;
-  const char *name = NULL, *original = lua_tostring(L, -1);
+  const char *name = nullptr, *original = lua_tostring(L, -1);
   int caller_level = 0;
   for (int level = 1; level < MAX_LEVELS && get_frame(L, level, &callee); level++) {
     const enum slip found =
       slip_of(L, &callee, get_frame(L, level + 1, &caller) && is_users(&caller));
     if (found != NO_SLIP) {
       slip = found;
-      name = strcmp(callee.namewhat, "field") == 0 || found == NEEDS_DOT ? callee.name : NULL;
+      name = strcmp(callee.namewhat, "field") == 0 || found == NEEDS_DOT ? callee.name : nullptr;
       caller_level = level + 1;
     }
   }
@@ -145,7 +145,7 @@ static int explain_call(lua_State *L)
     original += lua_rawlen(L, -1);
   if (slip == NEEDS_DOT)
     lua_pushfstring(L, "%s is no method, so call it with a dot, as in .%s(...)", name, name);
-  else if (name != NULL)
+  else if (name != nullptr)
     lua_pushfstring(L, USE_COLON, name, name);
   else
     lua_pushliteral(L, "a method got no object, so call it with a colon, as in object:method(...)");
@@ -194,7 +194,7 @@ int slips_explain(lua_State *L)
 void *slips_check_self(lua_State *L, const char *type)
 {
   lua_Debug call;
-  if (luaL_testudata(L, 1, type) == NULL && get_frame(L, 0, &call) &&
+  if (luaL_testudata(L, 1, type) == nullptr && get_frame(L, 0, &call) &&
       strcmp(call.namewhat, "field") == 0)
     luaL_error(L, USE_COLON " (%s expected, got %s)", call.name, call.name, type,
                luaL_typename(L, 1));

@@ -14,6 +14,7 @@
 #include <lauxlib.h>
 #include <lualib.h>
 
+#include <stdckdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -33,13 +34,13 @@ static void seed_random(lua_State *L, uint64_t seed)
 static int load_source(lua_State *L, const char *path)
 {
   const struct bundle_file *file = bundle_find(path);
-  if (file == NULL)
+  if (file == nullptr)
     return luaL_loadfilex(L, path, "t");
   const char *name = lua_pushfstring(L, "@%s", path); // name
-  int has_code = file->packed_code != NULL;
+  int has_code = file->packed_code != nullptr;
   size_t size = has_code ? file->code_bytes : file->size_bytes;
   char *chunk = calloc(1, size + 1);
-  if (chunk == NULL)
+  if (chunk == nullptr)
     return LUA_ERRMEM;
   lz_unpack(has_code ? file->packed_code : file->packed, chunk, size);
   size_t skipped = chunk[0] == '#' ? strcspn(chunk, "\n") : 0; /* a #! line */
@@ -56,7 +57,7 @@ static int search_bundle(lua_State *L)
   const char *place = luaL_gsub(L, luaL_checkstring(L, 1), ".", "/");
   for (size_t i = 0; i < sizeof ends / sizeof *ends; i++) {
     const char *path = lua_pushfstring(L, BUNDLE_ROOT "/lua/%s%s", place, ends[i]); // path
-    if (bundle_find(path) == NULL)
+    if (bundle_find(path) == nullptr)
       continue;
     if (load_source(L, path) != LUA_OK) // path function
       return lua_error(L);
@@ -104,16 +105,16 @@ static int set_up(lua_State *L)
   seed_random(L, o->random_seed);
   if (!o->is_sandboxed)
     set_path(L, o->root);
-  if (o->open_modules != NULL)
+  if (o->open_modules != nullptr)
     o->open_modules(L);
   if (!o->is_plain)
     sandbox_remove_surprises(L);
   if (o->is_sandboxed)
     sandbox_close(L);
-  if (o->shared != NULL)
+  if (o->shared != nullptr)
     shared_open(L, value_decode);
   lazy_open(L);
-  if (o->limits != NULL)
+  if (o->limits != nullptr)
     state_pace(L);
   return 0;
 }
@@ -133,38 +134,40 @@ static void free_data(struct state_data *d)
 lua_State *state_new(const struct state_options *options, struct error *e)
 {
   const struct limits *limits = options->limits;
-  size_t most_bytes = limits == NULL ? SIZE_MAX / 2 : (size_t)limits_hard_memory_bytes(limits);
-  const unsigned name_bits = options->shared != NULL ? STATE_NAME_BITS_IF_LARGE : STATE_NAME_BITS;
-  if (options->root == NULL) {
+  size_t most_bytes = limits == nullptr ? SIZE_MAX / 2 : (size_t)limits_hard_memory_bytes(limits);
+  const unsigned name_bits =
+    options->shared != nullptr ? STATE_NAME_BITS_IF_LARGE : STATE_NAME_BITS;
+  if (options->root == nullptr) {
     error_set(e, "the options have no root: the folder that has lua/hearsay");
-    return NULL;
+    return nullptr;
   }
   struct state_data *d = calloc(1, sizeof *d + (sizeof *d->names << name_bits));
   error_set(e, "out of memory");
-  if (d == NULL)
-    return NULL;
+  if (d == nullptr)
+    return nullptr;
   arena_init(&d->memory, most_bytes, options->space);
-  if (options->shared != NULL)
+  if (options->shared != nullptr)
     arena_pool(&d->memory);
-  if (limits == NULL) /* such a state, like the simulator's, has many large strings and lists */
+  if (limits == nullptr) /* such a state, like the simulator's, has many large strings and lists */
     arena_malloc_large(&d->memory);
   d->owner = options->owner;
   d->name_bits = name_bits;
   d->open_modules = options->open_modules;
-  d->chunks = options->chunks == NULL && options->is_sandboxed ? &d->own_chunks : options->chunks;
+  d->chunks =
+    options->chunks == nullptr && options->is_sandboxed ? &d->own_chunks : options->chunks;
   d->root = strdup(options->root);
   d->modules = options->modules;
   d->coverage = options->coverage;
   d->shared = options->shared;
   d->is_sandboxed = options->is_sandboxed;
-  d->most_text_bytes = limits == NULL ? SIZE_MAX : 2 * (size_t)limits->line_bytes;
+  d->most_text_bytes = limits == nullptr ? SIZE_MAX : 2 * (size_t)limits->line_bytes;
   (void)snprintf(d->memory_error, sizeof d->memory_error,
                  "over %zu bytes of memory (the hard limit, twice --max-memory)", most_bytes);
   lua_State *L =
-    d->root == NULL ? NULL : pins_new_state(arena_allocate, d, (unsigned)options->hash_seed);
-  if (L == NULL) {
+    d->root == nullptr ? nullptr : pins_new_state(arena_allocate, d, (unsigned)options->hash_seed);
+  if (L == nullptr) {
     free_data(d);
-    return NULL;
+    return nullptr;
   }
   memcpy(lua_getextraspace(L), &d, sizeof d);
   lua_pushcfunction(L, set_up);
@@ -176,7 +179,7 @@ lua_State *state_new(const struct state_options *options, struct error *e)
     return L;
   error_set(e, "%s", state_error_text(L, status));
   state_close(L);
-  return NULL;
+  return nullptr;
 }
 
 void state_close(lua_State *L)
@@ -192,7 +195,7 @@ int state_load_file(lua_State *L, const char *path, struct error *e)
   if (status == LUA_OK)
     return 0;
   const char *why = state_error_text(L, status);
-  if (strstr(why, path) != NULL) /* Lua names the file in most of its errors */
+  if (strstr(why, path) != nullptr) /* Lua names the file in most of its errors */
     error_set(e, "%s", why);
   else
     error_set(e, "%s: %s", path, why);
@@ -225,7 +228,7 @@ void state_push_arguments(lua_State *L, const char *program, int count, char *co
 
 static int to_text(lua_State *L)
 {
-  luaL_tolstring(L, 1, NULL);
+  luaL_tolstring(L, 1, nullptr);
   return 1;
 }
 
@@ -259,7 +262,7 @@ int state_traceback(lua_State *L)
 void state_settle(lua_State *L)
 {
   enum { MINOR_PERCENT = 8 };
-  if (state_data(L)->shared == NULL)
+  if (state_data(L)->shared == nullptr)
     return;
   (void)lua_gc(L, LUA_GCGEN, MINOR_PERCENT, 0); /* begins with a full collection */
   (void)lua_gc(L, LUA_GCSTEP, 0);               /* Lua 5.4.4 would keep the old threshold */
@@ -270,9 +273,17 @@ void state_pace(lua_State *L)
   enum { LEAST = 200, MOST = 400, ALLOWANCE_KB = 512 };
   int heap_kb = lua_gc(L, LUA_GCCOUNT, 0) + 1;
   int pause = 100 + 100 * ALLOWANCE_KB / heap_kb;
-  if (state_data(L)->shared != NULL) /* thousands of nodes cannot each have the allowance */
+  if (state_data(L)->shared != nullptr) /* thousands of nodes cannot each have the allowance */
     pause = LEAST;
   lua_gc(L, LUA_GCSETPAUSE, pause < LEAST ? LEAST : pause > MOST ? MOST : pause);
+}
+
+void *state_push_array(lua_State *L, size_t count, size_t item_bytes)
+{
+  size_t size_bytes;
+  if (ckd_mul(&size_bytes, count, item_bytes))
+    size_bytes = SIZE_MAX; /* Lua refuses this with its own error */
+  return lua_newuserdatauv(L, size_bytes, 0);
 }
 
 size_t state_live_bytes(lua_State *L)

@@ -59,6 +59,9 @@ void state_pace(lua_State *L);
  * Costs a few instructions if the amount is unchanged. */
 void state_charge(lua_State *L, size_t *charged, size_t bytes);
 
+/* Pushes a userdata for an array whose length comes from input, and returns it. Raises. */
+void *state_push_array(lua_State *L, size_t count, size_t item_bytes);
+
 /* Collects all garbage, and returns the bytes that count towards the limit. */
 size_t state_live_bytes(lua_State *L);
 

@@ -25,7 +25,7 @@ static void push_metatable(lua_State *L, const char *name, const luaL_Reg *metho
   lua_createtable(L, 0, 2);
   lua_pushstring(L, name);
   lua_setfield(L, -2, "__name");
-  if (methods != NULL)
+  if (methods != nullptr)
     luaL_setfuncs(L, methods, 0);
 }
 
@@ -44,11 +44,12 @@ static struct state_mark make_mark(lua_State *L, const char *name, const luaL_Re
 
 void value_open(lua_State *L)
 {
-  static const luaL_Reg raw[] = {{"__len", raw_length}, {"__tostring", raw_text}, {NULL, NULL}};
+  static const luaL_Reg raw[] = {
+    {"__len", raw_length}, {"__tostring", raw_text}, {nullptr, nullptr}};
   struct state_data *d = state_data(L);
-  push_metatable(L, array_name, NULL); // twin
-  d->array_mark = make_mark(L, array_name, NULL);
-  d->lazy_mark = make_mark(L, array_name, NULL);
+  push_metatable(L, array_name, nullptr); // twin
+  d->array_mark = make_mark(L, array_name, nullptr);
+  d->lazy_mark = make_mark(L, array_name, nullptr);
   push_metatable(L, raw_name, raw); // twin twin
   d->raw_mark = make_mark(L, raw_name, raw);
   lua_pop(L, 2);

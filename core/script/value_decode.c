@@ -47,7 +47,7 @@ ALWAYS_INLINE int push_value(lua_State *L, struct json_reader *r, enum json_kind
                              struct number *n)
 {
   const char *begin = r->at;
-  struct slice string = {0};
+  struct slice string = {};
   if (kind != JSON_STRING && kind != JSON_NUMBER)
     return push_other(L, r, kind, flags);
   if ((kind == JSON_STRING ? json_read_string(r, &string) : json_read_number(r, n)) != 0)
@@ -76,7 +76,7 @@ static int has_key(lua_State *L)
 ALWAYS_INLINE int push_object(lua_State *L, struct json_reader *r, int flags,
                               struct value_message *m)
 {
-  struct slice key = {0};
+  struct slice key = {};
   struct number n;
   uint64_t hashes = 0; /* a Bloom filter of the keys so far */
   int more;
@@ -84,11 +84,11 @@ ALWAYS_INLINE int push_object(lua_State *L, struct json_reader *r, int flags,
     return -1;
   lua_createtable(L, 0, VALUE_USUAL_KEYS); // object
   while ((more = json_next_key(r, &key)) == 1) {
-    const int is_type = m != NULL && slice_equal(key, SLICE("type"));
-    struct value_id *id = m == NULL                                ? NULL
+    const int is_type = m != nullptr && slice_equal(key, SLICE("type"));
+    struct value_id *id = m == nullptr                             ? nullptr
                           : slice_equal(key, SLICE("msg_id"))      ? &m->msg_id
                           : slice_equal(key, SLICE("in_reply_to")) ? &m->in_reply_to
-                                                                   : NULL;
+                                                                   : nullptr;
     const uint64_t bit = (uint64_t)1 << push_string(L, key, flags) % 64; // object key
     if ((hashes & bit) != 0 && (flags & VALUE_UNIQUE_KEYS) && has_key(L))
       return json_fail(r, r->key, key_twice);
@@ -97,13 +97,14 @@ ALWAYS_INLINE int push_object(lua_State *L, struct json_reader *r, int flags,
     if (push_value(L, r, kind, flags, &n) != 0) // object key value
       return -1;
     if (is_type) {
-      m->type.data = kind == JSON_STRING ? lua_tolstring(L, -1, &m->type.length) : NULL;
-    } else if (id != NULL && kind == JSON_NUMBER && !n.is_double) {
+      m->type.data = kind == JSON_STRING ? lua_tolstring(L, -1, &m->type.length) : nullptr;
+    } else if (id != nullptr && kind == JSON_NUMBER && !n.is_double) {
       *id = (struct value_id){1, n.integer};
-    } else if (id != NULL && kind == JSON_NULL) { /* Maelstrom's services write a missing id so */
+    } else if (id != nullptr &&
+               kind == JSON_NULL) { /* Maelstrom's services write a missing id so */
       lua_pop(L, 1);
       lua_pushnil(L);
-    } else if (id != NULL) {
+    } else if (id != nullptr) {
       m->wrong = id == &m->msg_id ? "msg_id" : "in_reply_to";
     }
     lua_rawset(L, -3); // object
@@ -117,15 +118,15 @@ static int guess_items(const struct json_reader *r)
 {
   enum { FEW = 8, MOST = 256 };
   const char *close = memchr(r->at, ']', (size_t)(r->end - r->at));
-  const char *comma = close == NULL ? NULL : memchr(r->at, ',', (size_t)(close - r->at));
-  if (comma == NULL)
+  const char *comma = close == nullptr ? nullptr : memchr(r->at, ',', (size_t)(close - r->at));
+  if (comma == nullptr)
     return 1;
   const ptrdiff_t estimate = (close - r->at) / (comma - r->at) + 1;
   const int most = estimate < MOST ? (int)estimate : MOST;
-  if (most < FEW || memchr(r->at, '"', (size_t)(close - r->at)) == NULL)
+  if (most < FEW || memchr(r->at, '"', (size_t)(close - r->at)) == nullptr)
     return most;
   int count = 1;
-  for (; comma != NULL && count < most; count++)
+  for (; comma != nullptr && count < most; count++)
     comma = memchr(comma + 1, ',', (size_t)(close - comma - 1));
   return count;
 }
@@ -154,12 +155,12 @@ static int push_other(lua_State *L, struct json_reader *r, enum json_kind kind, 
   case JSON_OBJECT:
     if (!lua_checkstack(L, 5))
       return json_fail(r, r->at, "out of memory for the stack");
-    if ((flags & MAY_BE_SHARED) && state_data(L)->shared != NULL && shared_push(L, r))
+    if ((flags & MAY_BE_SHARED) && state_data(L)->shared != nullptr && shared_push(L, r))
       return 0;
     flags &= ~MAY_BE_SHARED;
-    return kind == JSON_ARRAY ? push_array(L, r, flags) : push_object(L, r, flags, NULL);
+    return kind == JSON_ARRAY ? push_array(L, r, flags) : push_object(L, r, flags, nullptr);
   case JSON_NULL:
-    lua_pushlightuserdata(L, NULL);
+    lua_pushlightuserdata(L, nullptr);
     return json_read_word(r, kind);
   default:
     lua_pushboolean(L, kind == JSON_TRUE);
@@ -203,13 +204,13 @@ static int push_parts(lua_State *L, struct json_reader *r, struct value_message 
     int *index = slice_equal(key, SLICE("src"))    ? &m->src
                  : slice_equal(key, SLICE("dest")) ? &m->dest
                  : slice_equal(key, SLICE("body")) ? &m->body
-                                                   : NULL;
+                                                   : nullptr;
     const enum json_kind kind = json_peek(r);
-    if (index != NULL && *index != 0)
+    if (index != nullptr && *index != 0)
       return json_fail(r, r->key, key_twice);
     if (index == &m->body && kind != JSON_OBJECT)
       return json_fail(r, r->at, "expected \"body\" to be an object");
-    if (index == NULL || (index != &m->body && kind != JSON_STRING)) {
+    if (index == nullptr || (index != &m->body && kind != JSON_STRING)) {
       more = json_skip(r);
     } else {
       *index = ++top;
@@ -225,7 +226,7 @@ static int push_parts(lua_State *L, struct json_reader *r, struct value_message 
 int value_decode_message(lua_State *L, struct slice line, struct value_message *m, struct error *e)
 {
   struct json_reader r;
-  *m = (struct value_message){0};
+  *m = (struct value_message){};
   json_reader_init(&r, line, JSON_MAX_DEPTH + 1, value_scratch(L));
   if (push_parts(L, &r, m) != 0 || json_end(&r) != 0)
     return error_set(e, "byte %zu: %s", r.error_position, r.error);
@@ -233,7 +234,7 @@ int value_decode_message(lua_State *L, struct slice line, struct value_message *
     return error_set(e, "expected \"src\" and \"dest\", strings");
   if (m->body == 0)
     return error_set(e, "expected \"body\", an object");
-  if (m->type.data == NULL)
+  if (m->type.data == nullptr)
     return error_set(e, "expected a string \"type\" in the body");
-  return m->wrong == NULL ? 0 : error_set(e, "expected \"%s\" to be an integer", m->wrong);
+  return m->wrong == nullptr ? 0 : error_set(e, "expected \"%s\" to be an integer", m->wrong);
 }

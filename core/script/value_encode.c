@@ -50,7 +50,7 @@ static inline int appended(struct encoder *c, int result, const char *why)
 
 static inline int append_byte(struct encoder *c, char byte)
 {
-  return appended(c, bytes_append_byte(c->out, byte), NULL);
+  return appended(c, bytes_append_byte(c->out, byte), nullptr);
 }
 
 /* A small table that contains one value many times can have a huge text. */
@@ -71,7 +71,7 @@ ALWAYS_INLINE int encode(struct encoder *c, int index)
     s.data = lua_tolstring(c->L, index, &s.length);
     result = appended(c, json_write_string(c->out, s), "a string that is not valid UTF-8");
   } else if (lua_isinteger(c->L, index)) {
-    result = appended(c, json_write_int(c->out, lua_tointeger(c->L, index)), NULL);
+    result = appended(c, json_write_int(c->out, lua_tointeger(c->L, index)), nullptr);
   } else {
     result = encode_other(c, index, type);
   }
@@ -145,7 +145,7 @@ ALWAYS_INLINE int encode_field(struct encoder *c, int key)
   if (lua_type(L, key) != LUA_TSTRING)
     return refuse_key(c, key);
   name.data = lua_tolstring(L, key, &name.length);
-  const int is_body = c->reserved != NULL && c->depth == 1;
+  const int is_body = c->reserved != nullptr && c->depth == 1;
   if (is_body && name.length > 0 && slice_equal(name, *c->reserved))
     return 0; /* the host writes this field */
   if (c->out->data[c->out->length - 1] != '{' && append_byte(c, ',') != 0)
@@ -222,11 +222,11 @@ static int encode_raw(struct encoder *c, int index)
   struct slice text;
   lua_rawgeti(c->L, index, 1); // text
   text.data = lua_tolstring(c->L, -1, &text.length);
-  if (text.data == NULL)
+  if (text.data == nullptr)
     return error_set(c->e, ": a json.raw value that has lost its text");
   int result = bytes_append_slice(c->out, text);
   lua_pop(c->L, 1);
-  return appended(c, result, NULL);
+  return appended(c, result, nullptr);
 }
 
 /* Returns a plain copy of the table at 1: by its __pairs, or else by its __len and __index. */
@@ -269,7 +269,7 @@ static int encode_proxy(struct encoder *c, int index)
 {
   lua_State *L = c->L;
   const struct bytes written = *c->out; /* a metamethod may send or encode, in the same buffer */
-  *c->out = (struct bytes){0};
+  *c->out = (struct bytes){};
   lua_pushcfunction(L, copy_proxy);
   lua_pushvalue(L, index);
   const int status = lua_pcall(L, 1, 1, 0), copy = lua_gettop(L);
@@ -292,7 +292,7 @@ static int encode_table(struct encoder *c, int index)
     if (mark == c->data->array_mark.address)
       return encode_array(c, index);
     if (mark == c->data->lazy_mark.address)
-      return appended(c, append_items(c->out, lazy_items(c->L, index)), NULL);
+      return appended(c, append_items(c->out, lazy_items(c->L, index)), nullptr);
     if (mark == c->data->raw_mark.address)
       return encode_raw(c, index);
     if (shared_is_view(c->L, index)) {
@@ -333,7 +333,7 @@ static int encode_userdata(struct encoder *c, int index)
     return error_set(c->e, ": cannot encode this userdata");
   lua_pop(c->L, 2);
   const struct value_splice *splice = lua_touserdata(c->L, index);
-  return appended(c, append_items(c->out, splice->items(splice)), NULL);
+  return appended(c, append_items(c->out, splice->items(splice)), nullptr);
 }
 
 /* Encodes any value but a string or an integer. */
@@ -347,20 +347,20 @@ static int encode_other(struct encoder *c, int index, int type)
       int is_whole;
       const lua_Integer whole = lua_tointegerx(L, index, &is_whole);
       if (is_whole)
-        return appended(c, json_write_int(c->out, whole), NULL);
+        return appended(c, json_write_int(c->out, whole), nullptr);
     }
     return appended(c, json_write_double(c->out, lua_tonumber(L, index)),
                     "JSON has no number for infinity or nan");
   case LUA_TBOOLEAN:
     s = lua_toboolean(L, index) ? SLICE("true") : SLICE("false");
-    return appended(c, bytes_append_slice(c->out, s), NULL);
+    return appended(c, bytes_append_slice(c->out, s), nullptr);
   case LUA_TTABLE:
     return encode_nested(c, index);
   case LUA_TUSERDATA:
     return encode_userdata(c, index);
   case LUA_TLIGHTUSERDATA:
-    if (lua_touserdata(L, index) == NULL)
-      return appended(c, bytes_append(c->out, "null", 4), NULL);
+    if (lua_touserdata(L, index) == nullptr)
+      return appended(c, bytes_append(c->out, "null", 4), nullptr);
     break;
   default:
     break;
@@ -387,7 +387,7 @@ ALWAYS_INLINE int run(struct encoder *c, int index)
 {
   struct error *e = c->e;
   const size_t before = c->out->length;
-  int top = lua_gettop(c->L), is_body = c->reserved != NULL;
+  int top = lua_gettop(c->L), is_body = c->reserved != nullptr;
   index = index > 0 ? index : lua_absindex(c->L, index);
   if ((is_body ? encode_object(c, index) : encode(c, index)) >= 0 && check_length(c) == 0) {
     if (c->has_type || !is_body)

@@ -67,10 +67,10 @@ static void call_interjected(lua_State *L)
 {
   void (*const fn)(lua_State *) = watch.interjected;
   lua_State *const running = watch.running;
-  if (fn == NULL)
+  if (fn == nullptr)
     return;
-  watch.interjected = NULL;
-  watch.running = NULL;
+  watch.interjected = nullptr;
+  watch.running = nullptr;
   fn(L);
   watch.running = running;
 }
@@ -79,7 +79,7 @@ static void call_interjected(lua_State *L)
 static void call_and_unhook(lua_State *L, lua_Debug *event)
 {
   (void)event;
-  lua_sethook(L, NULL, 0, 0);
+  lua_sethook(L, nullptr, 0, 0);
   call_interjected(L);
 }
 
@@ -87,7 +87,7 @@ void watchdog_interject(void (*fn)(lua_State *L))
 {
   lua_State *L = watch.running;
   watch.interjected = fn;
-  if (fn != NULL && L != NULL && lua_gethook(L) == NULL)
+  if (fn != nullptr && L != nullptr && lua_gethook(L) == nullptr)
     lua_sethook(L, call_and_unhook, LUA_MASKCOUNT, 1);
 }
 
@@ -114,14 +114,14 @@ static void end_unwinding(lua_State *L)
   state_data(L)->memory.reserve_bytes = 0;
   if (lua_gethook(L) == unwind)
     lua_sethook(L, watch.unwinding.hook, watch.unwinding.mask, watch.unwinding.step);
-  watch.unwinding = (struct unwinding){0};
+  watch.unwinding = (struct unwinding){};
 }
 
 /* Takes instructions from the reserve. Returns 0 if the running code may not have them. */
 static int spend_reserve(int instructions)
 {
   struct unwinding *u = &watch.unwinding;
-  if (u->closing == NULL || u->spent_by_one >= RESERVE_FOR_ONE ||
+  if (u->closing == nullptr || u->spent_by_one >= RESERVE_FOR_ONE ||
       u->spent_by_all >= RESERVE_FOR_ALL)
     return 0;
   u->spent_by_one += instructions;
@@ -146,11 +146,11 @@ static void cancel_shortage(lua_State *L)
   if (watch.shortages == 0)
     return;
   watch.shortages--;
-  if (!watch.unwinding.is_on || watch.unwinding.closing != NULL || watch.error[0] != '\0')
+  if (!watch.unwinding.is_on || watch.unwinding.closing != nullptr || watch.error[0] != '\0')
     return;
   watch.is_uncaught = 0;
   state_data(L)->memory.reserve_bytes = 0;
-  if (watch.unwinding.hook == NULL) /* else `unwind` must make up for the count that was reset */
+  if (watch.unwinding.hook == nullptr) /* else `unwind` must make up for the count that was reset */
     end_unwinding(L);
 }
 
@@ -166,7 +166,7 @@ static void end_loop_if_full(const struct arena *memory)
 static void note_shortage(struct arena *memory, struct arena_request request)
 {
   lua_State *L = watch.running;
-  if (L == NULL || memory != &state_data(L)->memory)
+  if (L == nullptr || memory != &state_data(L)->memory)
     return;
   if (request.is_met) {
     cancel_shortage(L);
@@ -175,12 +175,12 @@ static void note_shortage(struct arena *memory, struct arena_request request)
   }
   watch.is_uncaught = 1;
   watch.shortages += !request.is_retry || watch.shortages == 0;
-  if (watch.unwinding.closing == NULL && is_stack_readable(request)) {
+  if (watch.unwinding.closing == nullptr && is_stack_readable(request)) {
     const lua_Debug at = frames_script_line(L);
     if (at.currentline >= 0)
       (void)snprintf(watch.short_at, sizeof watch.short_at, "%s:%d: ", at.short_src,
                      at.currentline);
-  } else if (watch.unwinding.closing == NULL) {
+  } else if (watch.unwinding.closing == nullptr) {
     watch.short_at[0] = '\0'; /* the line of an earlier shortage would mislead */
   }
   begin_unwinding();
@@ -188,7 +188,7 @@ static void note_shortage(struct arena *memory, struct arena_request request)
 
 const char *watchdog_shortage(void)
 {
-  return watch.shortages > 0 ? watch.short_at : NULL;
+  return watch.shortages > 0 ? watch.short_at : nullptr;
 }
 
 int watchdog_is_shortage_uncaught(void)
@@ -204,7 +204,7 @@ void watchdog_note_shortage(void)
 
 void watchdog_note_error(void)
 {
-  if (watch.running != NULL && watch.shortages > 0)
+  if (watch.running != nullptr && watch.shortages > 0)
     begin_unwinding();
 }
 
@@ -255,7 +255,7 @@ static void warn_of_growing_loop(lua_State *L)
                  "not, call node.sleep(0) in it now and then",
                  at.short_src, at.currentline, (unsigned long long)watch.limits->instructions);
   watch.slice.has_warned = 1;
-  if (d->warn != NULL)
+  if (d->warn != nullptr)
     d->warn(d->owner, text);
 }
 
@@ -287,7 +287,7 @@ static int spend(lua_State *L, int instructions)
 static void check(lua_State *L, int instructions)
 {
   watch.silent = watch.is_clean = 0;
-  if (watch.running == NULL ||
+  if (watch.running == nullptr ||
       (watch.error[0] == '\0' ? spend(L, instructions) : spend_reserve(instructions)))
     return;
   begin_unwinding();
@@ -307,8 +307,8 @@ static void unwind(lua_State *L, lua_Debug *event)
     return;
   }
   if (u->closing == L ? !frames_at_least(L, u->depth + is_call) : L == watch.running)
-    u->closing = NULL;
-  if (is_call && u->closing == NULL) {
+    u->closing = nullptr;
+  if (is_call && u->closing == nullptr) {
     u->closing = L;
     u->depth = frames_count(L);
     u->spent_by_one = 0;
@@ -317,7 +317,7 @@ static void unwind(lua_State *L, lua_Debug *event)
     return;
   if (is_stopping) {
     check(L, 1);
-  } else if (u->closing == NULL) {
+  } else if (u->closing == nullptr) {
     watch.is_uncaught = 0;
     end_unwinding(L);
     check(L, STEP); /* setting a hook resets Lua's count, which would hide a loop of failures */
@@ -330,19 +330,19 @@ static void unwind(lua_State *L, lua_Debug *event)
 static void count(lua_State *L, lua_Debug *event)
 {
   if (event->event != LUA_HOOKCOUNT) {
-    if (event->event == LUA_HOOKLINE && state_data(L)->coverage != NULL)
+    if (event->event == LUA_HOOKLINE && state_data(L)->coverage != nullptr)
       coverage_count(L, event);
-    if (state_data(L)->follow != NULL)
+    if (state_data(L)->follow != nullptr)
       state_data(L)->follow(L, event);
     return;
   }
-  if (state_data(L)->sample != NULL)
+  if (state_data(L)->sample != nullptr)
     state_data(L)->sample(L, lua_gethookcount(L));
   call_interjected(L);
   check(L, STEP);
   /* Setting a hook resets Lua's count, so only now can the events of `follow` end unnoticed. */
   if (lua_gethookcount(L) != STEP ||
-      (state_data(L)->follow == NULL && (lua_gethookmask(L) & LUA_MASKRET)))
+      (state_data(L)->follow == nullptr && (lua_gethookmask(L) & LUA_MASKRET)))
     watchdog_count(L);
 }
 
@@ -356,9 +356,9 @@ void watchdog_check(lua_State *L, int instructions)
 void watchdog_count(lua_State *L)
 {
   int mask = LUA_MASKCOUNT;
-  if (state_data(L)->coverage != NULL)
+  if (state_data(L)->coverage != nullptr)
     mask |= LUA_MASKLINE;
-  if (state_data(L)->follow != NULL)
+  if (state_data(L)->follow != nullptr)
     mask |= LUA_MASKLINE | LUA_MASKCALL | LUA_MASKRET;
   lua_sethook(L, count, mask, STEP);
 }
@@ -383,13 +383,13 @@ static void look(int signal)
 {
   (void)signal;
   lua_State *L = watch.running;
-  if (L == NULL)
+  if (L == nullptr)
     return;
   watch.seconds++;
   if ((uint64_t)++watch.silent > watch.limits->stuck_s)
     give_up(L);
   const lua_Hook hook = lua_gethook(L); /* another one may stay while it calls watchdog_check */
-  if (watch.seconds < 2 || hook == count || hook == unwind || (hook != NULL && watch.silent < 3))
+  if (watch.seconds < 2 || hook == count || hook == unwind || (hook != nullptr && watch.silent < 3))
     return;
   watch.has_hook = 1;
   watch.is_clean = 0;
@@ -399,7 +399,7 @@ static void look(int signal)
 static void start_timer(void)
 {
   struct sigaction action = {.sa_handler = look, .sa_flags = SA_RESTART};
-  (void)sigaction(SIGVTALRM, &action, NULL);
+  (void)sigaction(SIGVTALRM, &action, nullptr);
   system_start_ticks();
   watch.has_timer = 1;
 }
@@ -416,7 +416,7 @@ void watchdog_stop(void)
 void watchdog_next_slice(int is_bulk)
 {
   lua_State *L = watch.running;
-  if (L == NULL || watch.error[0] != '\0')
+  if (L == nullptr || watch.error[0] != '\0')
     return;
   watch.seconds = watch.silent = watch.is_clean = 0;
   watch.start_bytes = state_data(L)->memory.used_bytes;
@@ -427,7 +427,7 @@ static void forget_last_call(void)
 {
   if (!watch.has_timer)
     start_timer();
-  watch.slice = (struct slice_counts){0};
+  watch.slice = (struct slice_counts){};
   watch.error[0] = watch.short_at[0] = '\0';
   watch.shortages = watch.is_uncaught = watch.has_hook = 0;
   watch.is_clean = 1;
@@ -446,19 +446,19 @@ void watchdog_begin(lua_State *L, const struct limits *limits)
 const char *watchdog_end(void)
 {
   lua_State *L = watch.running;
-  watch.running = NULL;
+  watch.running = nullptr;
   if (watch.is_clean)
-    return NULL;
+    return nullptr;
   if (watch.unwinding.is_on)
     end_unwinding(L);
   if (watch.has_hook && lua_gethook(L) == count)
-    lua_sethook(L, NULL, 0, 0);
-  return watch.error[0] == '\0' ? NULL : watch.error;
+    lua_sethook(L, nullptr, 0, 0);
+  return watch.error[0] == '\0' ? nullptr : watch.error;
 }
 
 const char *watchdog_error(void)
 {
-  return watch.running != NULL && watch.error[0] != '\0' ? watch.error : NULL;
+  return watch.running != nullptr && watch.error[0] != '\0' ? watch.error : nullptr;
 }
 
 lua_State *watchdog_running(void)

@@ -17,7 +17,7 @@ static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 
 static int find(struct slice key)
 {
-  for (const struct image *i = images; i != NULL; i = i->next)
+  for (const struct image *i = images; i != nullptr; i = i->next)
     if (slice_equal(key, (struct slice){i->key, i->key_length}))
       return i->fd;
   return -1;
@@ -26,7 +26,7 @@ static int find(struct slice key)
 static int add(struct slice key, int fd)
 {
   struct image *i = malloc(sizeof *i + key.length);
-  if (i == NULL)
+  if (i == nullptr)
     return -1;
   *i = (struct image){images, fcntl(fd, F_DUPFD_CLOEXEC, 0), key.length};
   if (i->fd < 0) {
@@ -57,7 +57,7 @@ int images_keep(struct slice key, int fd)
 void images_forget(void)
 {
   (void)pthread_mutex_lock(&lock);
-  while (images != NULL) {
+  while (images != nullptr) {
     struct image *i = images;
     images = i->next;
     (void)close(i->fd);

@@ -29,8 +29,8 @@ static int64_t stamp_of(const char *path)
  * first, or on out of memory. */
 static void fill(size_t slot, const char *path)
 {
-  struct input *none = NULL, *input = calloc(1, sizeof *input + strlen(path) + 1);
-  if (input == NULL)
+  struct input *none = nullptr, *input = calloc(1, sizeof *input + strlen(path) + 1);
+  if (input == nullptr)
     return;
   memcpy(input->path, path, strlen(path) + 1);
   input->stamp = stamp_of(path);
@@ -45,20 +45,20 @@ static struct input *find_or_add(const char *path)
   const uint64_t hash = hash_bytes(path, strlen(path), 0);
   for (size_t probe = 0; probe < MAX_PROBES; probe++) {
     const size_t slot = (hash + probe) % SLOTS;
-    if (slots[slot] == NULL)
+    if (slots[slot] == nullptr)
       fill(slot, path);
     struct input *input = slots[slot];
-    if (input == NULL || strcmp(input->path, path) == 0)
+    if (input == nullptr || strcmp(input->path, path) == 0)
       return input;
   }
-  return NULL;
+  return nullptr;
 }
 
 void inputs_begin(void)
 {
   for (size_t slot = 0; slot < SLOTS; slot++)
-    if (slots[slot] != NULL)
-      free(atomic_exchange(&slots[slot], NULL));
+    if (slots[slot] != nullptr)
+      free(atomic_exchange(&slots[slot], nullptr));
   chunks_on_look(inputs_note);
 }
 
@@ -70,13 +70,13 @@ void inputs_note(const char *path)
 void inputs_ignore(const char *path)
 {
   struct input *input = find_or_add(path);
-  if (input != NULL)
+  if (input != nullptr)
     input->is_ignored = 1;
 }
 
 static int is_wanted(struct input *input, int only_changed)
 {
-  if (input == NULL || input->is_ignored)
+  if (input == nullptr || input->is_ignored)
     return 0;
   if (only_changed && stamp_of(input->path) != input->stamp)
     input->has_changed = 1;

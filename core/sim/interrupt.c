@@ -41,8 +41,8 @@ static void begin_grace(void)
                                   .it_interval = {0, TICK_US}};
   struct sigaction action = {.sa_handler = end_if_late, .sa_flags = SA_RESTART};
   (void)sigemptyset(&action.sa_mask);
-  (void)sigaction(SIGPROF, &action, NULL);
-  (void)setitimer(ITIMER_PROF, &timer, NULL);
+  (void)sigaction(SIGPROF, &action, nullptr);
+  (void)setitimer(ITIMER_PROF, &timer, nullptr);
 }
 
 static void take_note(int signal_number)
@@ -64,16 +64,16 @@ void interrupt_watch(void)
 {
   struct sigaction action = {.sa_handler = take_note};
   (void)sigemptyset(&action.sa_mask);
-  (void)sigaction(SIGINT, &action, NULL);
-  (void)sigaction(SIGTERM, &action, NULL);
+  (void)sigaction(SIGINT, &action, nullptr);
+  (void)sigaction(SIGTERM, &action, nullptr);
 }
 
 int interrupt_forget(void)
 {
-  const struct itimerval off = {0};
+  const struct itimerval off = {};
   if (is_terminated)
     return -1;
-  (void)setitimer(ITIMER_PROF, &off, NULL);
+  (void)setitimer(ITIMER_PROF, &off, nullptr);
   first_us = 0;
   return 0;
 }
@@ -104,7 +104,7 @@ static int has_held(struct condition *c)
 
 int interrupt_came(void)
 {
-  return first_us != 0 || (thread_flag != NULL && *thread_flag) ||
-         (thread_condition.holds != NULL && has_held(&thread_condition)) ||
+  return first_us != 0 || (thread_flag != nullptr && *thread_flag) ||
+         (thread_condition.holds != nullptr && has_held(&thread_condition)) ||
          (thread_deadline_us != 0 && system_clock_us(CLOCK_MONOTONIC) >= thread_deadline_us);
 }

@@ -18,7 +18,7 @@ void schedule_at(struct schedule *s, struct event *event, int64_t time_us)
 enum schedule_result schedule_step(struct schedule *s, int64_t until_us)
 {
   struct heap_item *first = s->heap.first;
-  if (first == NULL || first->deadline_us > until_us) {
+  if (first == nullptr || first->deadline_us > until_us) {
     if (s->now_us < until_us)
       s->now_us = until_us;
     s->events_at_once = 0;

@@ -64,20 +64,20 @@ static void work(lua_State *L, int is_function, struct slot *slot)
     lua_pushinteger(L, (lua_Integer)slot->number);
   slot->has_failed = !is_function || lua_pcall(L, 1, 1, 1) != LUA_OK;
   text.data = lua_tolstring(L, -1, &text.length);
-  slot->has_failed |= text.data == NULL || bytes_append_slice(&slot->result, text) != 0;
+  slot->has_failed |= text.data == nullptr || bytes_append_slice(&slot->result, text) != 0;
 }
 
 static void *run_worker(void *argument)
 {
   struct state *s = argument;
   const struct sweep *sweep = s->sweep;
-  struct chunk *chunks = NULL; /* compiled once for all runs of this thread */
+  struct chunk *chunks = nullptr; /* compiled once for all runs of this thread */
   struct state_options options = {
     .open_modules = sweep->open_modules, .root = sweep->root, .chunks = &chunks};
   struct error e;
   lua_State *L = state_new(&options, &e);
   int is_function = 0;
-  if (L != NULL) {
+  if (L != nullptr) {
     lua_pushcfunction(L, state_traceback);
     lua_pushcfunction(L, make_function);
     lua_pushlightuserdata(L, (void *)(uintptr_t)sweep);
@@ -85,7 +85,7 @@ static void *run_worker(void *argument)
   }
   interrupt_while(&s->is_over);
   (void)pthread_mutex_lock(&s->lock);
-  while (L != NULL && !s->is_over && s->next < sweep->count) {
+  while (L != nullptr && !s->is_over && s->next < sweep->count) {
     struct slot *slot = slot_of(s, s->next);
     if (slot->is_used) {
       (void)pthread_cond_wait(&s->changed, &s->lock);
@@ -97,7 +97,7 @@ static void *run_worker(void *argument)
     (void)pthread_mutex_lock(&s->lock);
     slot->is_ready = 1;
     if (sweep->is_eager) {
-      *(s->first_ready == NULL ? &s->first_ready : &s->last_ready->next_ready) = slot;
+      *(s->first_ready == nullptr ? &s->first_ready : &s->last_ready->next_ready) = slot;
       s->last_ready = slot;
     }
     (void)pthread_cond_broadcast(&s->changed);
@@ -105,12 +105,12 @@ static void *run_worker(void *argument)
   s->working--;
   (void)pthread_cond_broadcast(&s->changed);
   (void)pthread_mutex_unlock(&s->lock);
-  if (L != NULL)
+  if (L != nullptr)
     state_close(L);
   chunks_free(chunks);
   watchdog_stop();
   member_stop_engine();
-  return NULL;
+  return nullptr;
 }
 
 /* --- in the calling thread ------------------------------------------------------------------ */
@@ -136,8 +136,8 @@ enum { NO_WORKER = -2 };
 static struct slot *next_result(struct state *s)
 {
   struct slot *slot = s->sweep->is_eager ? s->first_ready : slot_of(s, s->taken);
-  if (slot == NULL || !slot->is_ready)
-    return NULL;
+  if (slot == nullptr || !slot->is_ready)
+    return nullptr;
   if (s->sweep->is_eager)
     s->first_ready = slot->next_ready;
   s->taken++;
@@ -157,7 +157,7 @@ static int await_news(struct state *s)
 static int hand_over(lua_State *L, struct slot *slot)
 {
   lua_pushvalue(L, -1);
-  if (slot == NULL)
+  if (slot == nullptr)
     return lua_pcall(L, 0, 1, 0);
   lua_pushcfunction(L, take);
   lua_insert(L, -2);
@@ -180,14 +180,14 @@ static int take_all(struct state *s, lua_State *L)
       (void)pthread_cond_broadcast(&s->changed);
     }
     struct slot *slot = next_result(s);
-    if (slot == NULL && s->working == 0)
+    if (slot == nullptr && s->working == 0)
       return s->is_over ? 0 : NO_WORKER;
-    if (slot == NULL && (await_news(s) || !s->sweep->is_eager))
+    if (slot == nullptr && (await_news(s) || !s->sweep->is_eager))
       continue;
     (void)pthread_mutex_unlock(&s->lock);
     const int status = hand_over(L, slot);
     (void)pthread_mutex_lock(&s->lock);
-    if (slot != NULL) {
+    if (slot != nullptr) {
       slot->is_used = slot->is_ready = 0;
       (void)pthread_cond_broadcast(&s->changed);
     }
@@ -223,7 +223,7 @@ int sweep_run(const struct sweep *sweep, lua_State *L)
   s.slots = calloc((size_t)s.slot_count, sizeof *s.slots);
   pthread_t *threads = calloc((size_t)sweep->threads, sizeof *threads);
   int started = 0, result = NO_WORKER;
-  if (s.slots != NULL && threads != NULL) {
+  if (s.slots != nullptr && threads != nullptr) {
     (void)pthread_mutex_lock(&s.lock);
     while (started < sweep->threads && start_worker(&threads[started], &s) == 0)
       started++;
@@ -233,7 +233,7 @@ int sweep_run(const struct sweep *sweep, lua_State *L)
     (void)pthread_cond_broadcast(&s.changed);
     (void)pthread_mutex_unlock(&s.lock);
     for (int i = 0; i < started; i++)
-      (void)pthread_join(threads[i], NULL);
+      (void)pthread_join(threads[i], nullptr);
     for (uint64_t i = 0; i < s.slot_count; i++)
       bytes_free(&s.slots[i].result);
   }

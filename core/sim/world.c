@@ -13,10 +13,11 @@ struct world *world_new(const struct world_options *options, struct error *e)
 {
   struct world *w = calloc(1, sizeof *w);
   const char *path = options->module_path;
-  if (w == NULL || (path != NULL && bytes_append(&w->modules.path, path, strlen(path) + 1) != 0)) {
+  if (w == nullptr ||
+      (path != nullptr && bytes_append(&w->modules.path, path, strlen(path) + 1) != 0)) {
     free(w);
     error_set(e, "out of memory");
-    return NULL;
+    return nullptr;
   }
   w->options = *options;
   w->options.module_path = w->modules.path.data;
@@ -29,7 +30,7 @@ struct world *world_new(const struct world_options *options, struct error *e)
 
 static void free_member(struct member *m)
 {
-  m->disk.alarm = NULL;
+  m->disk.alarm = nullptr;
   m->vtable->free(m);
   bytes_free(&m->disk.rules);
   disk_calls_free(&m->disk.calls);
@@ -48,10 +49,10 @@ static void free_member(struct member *m)
 
 void world_free(struct world *w)
 {
-  if (w == NULL)
+  if (w == nullptr)
     return;
-  w->label = NULL;
-  while (w->members != NULL) {
+  w->label = nullptr;
+  while (w->members != nullptr) {
     struct member *m = w->members;
     w->members = m->next;
     free_member(m);
@@ -110,9 +111,9 @@ void world_blame(struct member *m, enum ending code, const char *format, ...)
 
 static void raise_disk_alarm(struct member *m)
 {
-  if (m->disk.alarm != NULL)
+  if (m->disk.alarm != nullptr)
     schedule_at(&m->world->schedule, m->disk.alarm, m->world->schedule.now_us);
-  m->disk.alarm = NULL;
+  m->disk.alarm = nullptr;
 }
 
 void world_take_disk_call(struct member *m, enum disk_call call, enum disk_outcome outcome,
@@ -195,14 +196,14 @@ static void mute(struct member *m, enum member_warning kind, const char *why, st
 static struct endpoint *find_present(struct world *w, struct slice name)
 {
   struct endpoint *e = network_find(&w->network, name);
-  int has_gone = e != NULL && e->is_closed && e->kind == ENDPOINT_CLIENT;
-  return has_gone && !w->options.is_lenient ? NULL : e;
+  int has_gone = e != nullptr && e->is_closed && e->kind == ENDPOINT_CLIENT;
+  return has_gone && !w->options.is_lenient ? nullptr : e;
 }
 
 static void mute_for(struct member *m, const char *what, struct slice name, struct slice line)
 {
   struct error why;
-  int was_there = network_find(&m->world->network, name) != NULL;
+  int was_there = network_find(&m->world->network, name) != nullptr;
   error_set(&why, "%s %.*s, which %s", what, (int)name.length, name.data,
             was_there ? "has disconnected" : "does not exist");
   mute(m, was_there ? WARNING_LATE : WARNING_MUTED, why.text, line);
@@ -213,9 +214,9 @@ static void warn_if_early(struct member *m, const struct endpoint *to)
 {
   if (!to->is_waiting || to->ctx == m || m->is_server)
     return;
-  if (m->early_to == NULL)
+  if (m->early_to == nullptr)
     m->early_to = to->name.data;
-  for (const struct member *other = m->world->members; other != NULL; other = other->next)
+  for (const struct member *other = m->world->members; other != nullptr; other = other->next)
     if (strcmp(other->name, to->name.data) < 0)
       return; /* it is not the first one */
   world_warn(m, WARNING_EARLY,
@@ -286,7 +287,7 @@ int world_send(struct member *m, struct slice dest, struct slice line)
   struct endpoint *to = find_present(m->world, dest);
   if (m->is_muted)
     return 0;
-  if (to != NULL)
+  if (to != nullptr)
     return send(m, m->endpoint, to, line);
   mute_for(m, "it sent a message to", dest, line);
   return 0;
@@ -303,7 +304,7 @@ int world_number_line(const struct world *w, struct bytes *to, struct slice line
 static struct slice labelled_body(struct world *w, const struct endpoint *to)
 {
   const struct slice body = w->heard.body;
-  if (w->label == NULL || to->kind != ENDPOINT_NODE)
+  if (w->label == nullptr || to->kind != ENDPOINT_NODE)
     return body;
   const struct slice kind = w->label(w->label_ctx, body);
   w->body.length = 0;
@@ -329,9 +330,9 @@ void world_take_line(struct member *m, struct slice line)
   }
   struct slice src = w->heard.src, dest = w->heard.dest;
   struct endpoint *from = find_present(w, src), *to = find_present(w, dest);
-  if (from == NULL)
+  if (from == nullptr)
     mute_for(m, "it sent a message with the src", src, line);
-  else if (to == NULL)
+  else if (to == nullptr)
     mute_for(m, "it sent a message to", dest, line);
   w->line.length = 0;
   if (!m->is_muted && (envelope_write(&w->line, src, dest, labelled_body(w, to)) != 0 ||
@@ -350,10 +351,10 @@ static void deliver(void *ctx, struct slice line)
 static int copy_words(struct member *m, int count, char *const *words)
 {
   m->words = calloc((size_t)count + 1, sizeof *m->words);
-  if (m->words == NULL)
+  if (m->words == nullptr)
     return -1;
   for (; m->word_count < count; m->word_count++)
-    if ((m->words[m->word_count] = strdup(words[m->word_count])) == NULL)
+    if ((m->words[m->word_count] = strdup(words[m->word_count])) == nullptr)
       return -1;
   return 0;
 }
@@ -361,12 +362,12 @@ static int copy_words(struct member *m, int count, char *const *words)
 int world_add_node(struct world *w, struct slice id, struct member_kind kind, int word_count,
                    char *const *words, struct error *e)
 {
-  if (network_find(&w->network, id) != NULL)
+  if (network_find(&w->network, id) != nullptr)
     return error_set(e, "there is a \"%.*s\" already", (int)id.length, id.data);
   if (kind.vtable->wait != w->options.kind.vtable->wait)
     return error_set(e, "real and virtual time do not mix");
   struct member *m = calloc(1, kind.vtable->bytes);
-  if (m == NULL)
+  if (m == nullptr)
     return error_set(e, "out of memory");
   m->vtable = kind.vtable;
   m->is_native = kind.is_native;
@@ -374,7 +375,7 @@ int world_add_node(struct world *w, struct slice id, struct member_kind kind, in
   m->is_server = kind.is_server;
   m->world = w;
   if (copy_words(m, word_count, words) != 0 ||
-      (m->endpoint = network_add(&w->network, ENDPOINT_NODE, id, deliver, m)) == NULL) {
+      (m->endpoint = network_add(&w->network, ENDPOINT_NODE, id, deliver, m)) == nullptr) {
     free_member(m);
     return error_set(e, "out of memory");
   }
@@ -391,7 +392,7 @@ int world_add_node(struct world *w, struct slice id, struct member_kind kind, in
 struct member *world_find(const struct world *w, struct slice id)
 {
   struct endpoint *e = network_find(&w->network, id);
-  return e != NULL && e->deliver == deliver ? e->ctx : NULL;
+  return e != nullptr && e->deliver == deliver ? e->ctx : nullptr;
 }
 
 int world_kill(struct member *m)
@@ -412,7 +413,7 @@ int world_kill(struct member *m)
 
 void world_power_off(struct member *m)
 {
-  if (m->vtable->power_off == NULL)
+  if (m->vtable->power_off == nullptr)
     return;
   network_set_closed(m->endpoint, 1);
   m->vtable->power_off(m);
@@ -496,7 +497,7 @@ static void take_log(struct member *m, struct slice head, struct slice tail)
     return;
   }
   m->log_head = m->log.length;
-  if (m->world->network.journal != NULL && m->log_marks.length < LOG_HEAD_BYTES)
+  if (m->world->network.journal != nullptr && m->log_marks.length < LOG_HEAD_BYTES)
     (void)bytes_append(&m->log_marks, &mark, sizeof mark);
 }
 
@@ -530,7 +531,7 @@ static void check_longest(struct world *w)
 
 static int describe_ending(const struct world *w, struct error *e)
 {
-  if (w->culprit != NULL)
+  if (w->culprit != nullptr)
     return error_set(e, "%s %s", w->culprit, w->reason.text);
   if (w->ending == ENDING_STORM)
     return error_set(e, "%s One of them: %s", w->reason.text, w->example.text);
@@ -551,11 +552,11 @@ uint64_t world_node_work(const struct world *w)
 
 int world_run(struct world *w, int64_t until_us, const int *stop, struct error *e)
 {
-  while (w->ending == ENDING_NONE && (stop == NULL || *stop == 0)) {
+  while (w->ending == ENDING_NONE && (stop == nullptr || *stop == 0)) {
     if (w->stop_node_work > 0 && world_node_work(w) >= w->stop_node_work)
       break;
     int64_t due_us = until_us;
-    if (w->options.kind.vtable->wait != NULL && w->schedule.now_us < until_us)
+    if (w->options.kind.vtable->wait != nullptr && w->schedule.now_us < until_us)
       due_us = w->schedule.now_us;
     enum schedule_result result = schedule_step(&w->schedule, due_us);
     if (result == SCHEDULE_LIVELOCK)

@@ -41,7 +41,7 @@ void backlog_free(struct backlog *b)
 {
   bytes_free(&b->dropped);
   bytes_free(&b->lacking);
-  *b = (struct backlog){0};
+  *b = (struct backlog){};
 }
 
 size_t backlog_bytes(const struct backlog *b)
@@ -70,7 +70,7 @@ static int drop_except(struct backlog *b, size_t from, size_t to, const struct b
 
 int backlog_drop(struct backlog *b, size_t from, size_t to)
 {
-  const struct bytes none = {0};
+  const struct bytes none = {};
   return drop_except(b, from, to, &none);
 }
 
@@ -121,7 +121,7 @@ struct marking {
 static void mark_value(void *context, size_t index, uint64_t fingerprint)
 {
   struct marking *m = context;
-  if ((m->only == NULL || *m->only == fingerprint) &&
+  if ((m->only == nullptr || *m->only == fingerprint) &&
       set_bits(&m->backlog->lacking, index / 8, 1u << index % 8) != 0)
     m->result = -1;
 }
@@ -168,7 +168,7 @@ int backlog_compare(struct backlog *b, struct seen *s, uint64_t range,
   const uint64_t shared = ours.count < theirs->count ? ours.count : theirs->count;
   const uint64_t differences = ours.count + theirs->count - 2 * shared; /* a lower bound */
   if (range >= SEEN_RANGES >> MAX_SPLIT_BITS || is_cheaper_to_send(s, shared, differences))
-    return mark(b, s, range, NULL);
+    return mark(b, s, range, nullptr);
   int bits = 2;
   while (bits < MAX_SPLIT_BITS && differences >> (bits + 1) != 0 && ours.count >> (bits + 1) != 0)
     bits++;

@@ -90,7 +90,7 @@ enum compaction_need compaction_decide(const struct compaction_facts *f)
 static uint64_t room_of(const struct wal *w)
 {
   struct file *file = w->current.file;
-  return file->vtable->room != NULL ? file->vtable->room(file) : UINT64_MAX;
+  return file->vtable->room != nullptr ? file->vtable->room(file) : UINT64_MAX;
 }
 
 static uint64_t garbage_of(const struct wal *w, uint64_t live)

@@ -58,7 +58,7 @@ static size_t seek(const struct entries_block *b, int64_t offset)
 static int set_capacity(struct entries_block *b, size_t capacity)
 {
   struct entry *entries = realloc(b->entries, capacity * sizeof *entries);
-  if (entries == NULL)
+  if (entries == nullptr)
     return -1;
   b->entries = entries;
   b->capacity = capacity;
@@ -129,7 +129,7 @@ static size_t seek_block(const struct entries *e, int64_t offset)
 static int set_block_capacity(struct entries *e, size_t capacity)
 {
   struct entries_block *blocks = realloc(e->blocks, capacity * sizeof *blocks);
-  if (blocks == NULL)
+  if (blocks == nullptr)
     return -1;
   e->size_bytes -= e->block_capacity * sizeof *blocks;
   e->size_bytes += capacity * sizeof *blocks;
@@ -183,7 +183,7 @@ static int put_into(struct entries *e, size_t at, int64_t offset, struct slice v
 
 static int put_last(struct entries *e, int64_t offset, struct slice value)
 {
-  struct entries_block b = {0};
+  struct entries_block b = {};
   if (e->block_count > 0 && e->blocks[e->block_count - 1].count < ENTRIES_A_BLOCK)
     return put_into(e, e->block_count - 1, offset, value);
   if (put(&b, offset, value) == 0 && add_block(e, e->block_count, &b) == 0)
@@ -205,7 +205,7 @@ void entries_free(struct entries *e)
   for (size_t i = 0; i < e->block_count; i++)
     free_block(&e->blocks[i]);
   free(e->blocks);
-  *e = (struct entries){0};
+  *e = (struct entries){};
 }
 
 int64_t entries_last(const struct entries *e)

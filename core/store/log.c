@@ -41,9 +41,9 @@ struct log *log_new(void)
 
 void log_free(struct log *l)
 {
-  if (l == NULL)
+  if (l == nullptr)
     return;
-  for (struct key *k = l->newest, *previous; k != NULL; k = previous) {
+  for (struct key *k = l->newest, *previous; k != nullptr; k = previous) {
     previous = k->previous;
     entries_free(&k->entries);
     places_free(&k->places);
@@ -73,7 +73,7 @@ static uint64_t hash_of(struct slice name)
 static struct key *find(const struct log *l, struct slice name)
 {
   struct key *k = map_get(&l->keys, hash_of(name));
-  while (k != NULL && !slice_equal(name_of(k), name))
+  while (k != nullptr && !slice_equal(name_of(k), name))
     k = k->same_hash;
   return k;
 }
@@ -82,12 +82,12 @@ static struct key *find(const struct log *l, struct slice name)
 static struct key *need(struct log *l, struct slice name)
 {
   struct key *k = find(l, name);
-  if (k != NULL)
+  if (k != nullptr)
     return k;
   uint64_t hash = hash_of(name);
   k = calloc(1, sizeof *k + name.length);
-  if (k == NULL)
-    return NULL;
+  if (k == nullptr)
+    return nullptr;
   k->committed = -1;
   k->length = name.length;
   if (name.length > 0)
@@ -95,7 +95,7 @@ static struct key *need(struct log *l, struct slice name)
   k->same_hash = map_get(&l->keys, hash);
   if (map_set(&l->keys, hash, k) != 0) {
     free(k);
-    return NULL;
+    return nullptr;
   }
   k->previous = l->newest;
   l->newest = k;
@@ -111,7 +111,7 @@ static void forget_if_blank(struct log *l, struct key *k)
     return;
   uint64_t hash = hash_of(name_of(k));
   (void)map_remove(&l->keys, hash);
-  if (k->same_hash != NULL)
+  if (k->same_hash != nullptr)
     (void)map_set(&l->keys, hash, k->same_hash); /* there is room */
   l->newest = k->previous;
   l->key_count--;
@@ -127,7 +127,7 @@ size_t log_key_count(const struct log *l)
 void log_keys(const struct log *l, struct slice *out)
 {
   size_t count = 0;
-  for (const struct key *k = l->newest; k != NULL; k = k->previous)
+  for (const struct key *k = l->newest; k != nullptr; k = k->previous)
     out[count++] = name_of(k);
   qsort(out, count, sizeof *out, slice_compare);
 }
@@ -158,7 +158,7 @@ static int add_place(struct log *l, struct key *k, int64_t offset, struct slice 
 {
   struct slice old;
   const struct place *same = places_get(&k->places, offset);
-  if (same != NULL) {
+  if (same != nullptr) {
     if (l->store->read(l->store, name_of(k), same, 1, &old) != 0)
       return LOG_UNREADABLE;
     return slice_equal(old, value) ? 0 : LOG_CONFLICT;
@@ -166,7 +166,7 @@ static int add_place(struct log *l, struct key *k, int64_t offset, struct slice 
   const size_t before = k->places.size_bytes;
   *place = places_add(&k->places, offset);
   l->bytes += k->places.size_bytes - before;
-  if (*place == NULL)
+  if (*place == nullptr)
     return LOG_NO_MEMORY;
   (*place)->value_bytes = (uint32_t)value.length;
   l->live_bytes += k->length + value.length;
@@ -202,8 +202,8 @@ ALWAYS_INLINE int apply(struct log *l, struct key *k, const struct log_record *r
 {
   int result = 1;
   if (r->kind == LOG_ENTRY && r->offset >= k->start) {
-    result = l->store == NULL ? add_entry(l, k, r->offset, r->value)
-                              : add_place(l, k, r->offset, r->value, place);
+    result = l->store == nullptr ? add_entry(l, k, r->offset, r->value)
+                                 : add_place(l, k, r->offset, r->value, place);
     l->total += result == 1;
   } else if (r->kind == LOG_COMMIT && r->offset > k->committed) {
     if (k->committed < 0)
@@ -234,16 +234,16 @@ static void store_change(struct log *l, struct key *k, const struct log_record *
 ALWAYS_INLINE int change(struct log *l, struct key *k, enum log_kind kind, int64_t offset,
                          struct slice value)
 {
-  struct place *place = NULL;
-  if (l->store != NULL && l->store->reserve(l->store, k->length + value.length) != 0) {
+  struct place *place = nullptr;
+  if (l->store != nullptr && l->store->reserve(l->store, k->length + value.length) != 0) {
     forget_if_blank(l, k);
     return LOG_NO_MEMORY;
   }
   const struct log_record r = {kind, offset, name_of(k), value};
   const int result = apply(l, k, &r, &place);
-  if (result == 1 && l->store != NULL)
+  if (result == 1 && l->store != nullptr)
     store_change(l, k, &r, place);
-  if (result == 1 && l->changed != NULL)
+  if (result == 1 && l->changed != nullptr)
     l->changed(l->ctx);
   return result;
 }
@@ -251,13 +251,13 @@ ALWAYS_INLINE int change(struct log *l, struct key *k, enum log_kind kind, int64
 int log_insert(struct log *l, struct slice key, int64_t offset, struct slice value)
 {
   struct key *k = need(l, key);
-  return k == NULL ? LOG_NO_MEMORY : change(l, k, LOG_ENTRY, offset, value);
+  return k == nullptr ? LOG_NO_MEMORY : change(l, k, LOG_ENTRY, offset, value);
 }
 
 int64_t log_append(struct log *l, struct slice key, struct slice value)
 {
   struct key *k = need(l, key);
-  if (k == NULL)
+  if (k == nullptr)
     return LOG_NO_MEMORY;
   int64_t last = last_of(k);
   if (last == LOG_OFFSET_MAX)
@@ -268,7 +268,7 @@ int64_t log_append(struct log *l, struct slice key, struct slice value)
 static int64_t raise_offset(struct log *l, struct slice key, enum log_kind kind, int64_t offset)
 {
   struct key *k = need(l, key);
-  if (k == NULL)
+  if (k == nullptr)
     return LOG_NO_MEMORY;
   const int64_t before = kind == LOG_COMMIT ? k->committed : k->start;
   if (change(l, k, kind, offset, SLICE("")) < 0)
@@ -302,20 +302,20 @@ void log_use_store(struct log *l, struct log_store *store)
 int64_t log_restore(struct log *l, const struct log_record *r, struct place **place)
 {
   struct key *k = need(l, r->key);
-  *place = NULL;
-  return k == NULL ? LOG_NO_MEMORY : apply(l, k, r, place);
+  *place = nullptr;
+  return k == nullptr ? LOG_NO_MEMORY : apply(l, k, r, place);
 }
 
 int log_needs(const struct log *l, const struct log_record *r, struct place **place)
 {
   const struct key *k = find(l, r->key);
-  *place = NULL;
-  if (k == NULL)
+  *place = nullptr;
+  if (k == nullptr)
     return 0;
   if (r->kind != LOG_ENTRY)
     return r->offset == (r->kind == LOG_COMMIT ? k->committed : k->start);
   *place = places_get(&k->places, r->offset);
-  return *place != NULL;
+  return *place != nullptr;
 }
 
 struct log_live log_live(const struct log *l)
@@ -329,7 +329,7 @@ static size_t count_stored(const struct key *k, struct log_query query, uint64_t
   size_t count = 0, digits = 1, left;
   uint64_t power = 10; /* the lowest offset with more digits */
   *bytes = 0;
-  for (const struct place *p; (p = places_from(&k->places, query.from, &left)) != NULL;)
+  for (const struct place *p; (p = places_from(&k->places, query.from, &left)) != nullptr;)
     for (; left > 0; left--, p++, count++) {
       for (; (uint64_t)p->offset >= power; power *= 10)
         digits++;
@@ -386,7 +386,7 @@ static int read_stored(struct log_store *store, const struct key *k, struct log_
 struct log_key log_key(const struct log *l, struct slice name)
 {
   const struct key *k = find(l, name);
-  if (k == NULL)
+  if (k == nullptr)
     return (struct log_key){.last = -1, .committed = -1};
   return (struct log_key){
     .last = last_of(k),
@@ -401,11 +401,12 @@ struct log_key log_key(const struct log *l, struct slice name)
 int log_has_below(const struct log *l, struct slice key, int64_t offset)
 {
   const struct key *k = find(l, key);
-  if (k == NULL)
+  if (k == nullptr)
     return 0;
   size_t count;
   const struct place *first = places_from(&k->places, 0, &count);
-  return first != NULL ? first->offset < offset : entries_find(&k->entries, 0, offset, 1).count > 0;
+  return first != nullptr ? first->offset < offset
+                          : entries_find(&k->entries, 0, offset, 1).count > 0;
 }
 
 size_t log_total(const struct log *l)
@@ -418,9 +419,9 @@ int log_read(const struct log *l, struct slice key, struct log_query query, stru
 {
   const struct key *k = find(l, key);
   *out = (struct entries_range){.next = query.from};
-  if (k != NULL && l->store != NULL)
+  if (k != nullptr && l->store != nullptr)
     return read_stored(l->store, k, query, text, out);
-  while (k != NULL) {
+  while (k != nullptr) {
     const size_t used = out->text.length + (out->count > 0);
     const struct entries_range all =
       entries_find(&k->entries, out->next, query.below, query.max - out->count);

@@ -53,15 +53,15 @@ static struct places_block *add_block(struct places *p, size_t at, size_t capaci
   if (p->block_count == p->block_capacity) {
     const size_t more = p->block_capacity + 1;
     struct places_block **blocks = realloc(p->blocks, (p->block_capacity + more) * SLOT_BYTES);
-    if (blocks == NULL)
-      return NULL;
+    if (blocks == nullptr)
+      return nullptr;
     p->blocks = blocks;
     p->block_capacity += more;
     p->size_bytes += more * SLOT_BYTES;
   }
   struct places_block *b = malloc(bytes_for(capacity));
-  if (b == NULL)
-    return NULL;
+  if (b == nullptr)
+    return nullptr;
   b->count = 0;
   b->capacity = capacity;
   memmove(p->blocks + at + 1, p->blocks + at, (p->block_count++ - at) * SLOT_BYTES);
@@ -73,7 +73,7 @@ static struct places_block *add_block(struct places *p, size_t at, size_t capaci
 static int resize(struct places *p, size_t at, size_t capacity)
 {
   struct places_block *b = realloc(p->blocks[at], bytes_for(capacity));
-  if (b == NULL)
+  if (b == nullptr)
     return -1;
   p->size_bytes += bytes_for(capacity) - bytes_for(b->capacity);
   b->capacity = capacity;
@@ -89,7 +89,7 @@ static int make_room(struct places *p, struct spot *s)
   if (b->count < FULL)
     return b->count < b->capacity ? 0 : resize(p, s->block, 2 * b->capacity);
   struct places_block *upper = add_block(p, s->block + 1, FULL);
-  if (upper == NULL)
+  if (upper == nullptr)
     return -1;
   b->count = s->place == FULL ? FULL : HALF; /* appends leave full blocks */
   upper->count = FULL - b->count;
@@ -101,16 +101,16 @@ static int make_room(struct places *p, struct spot *s)
 
 struct place *places_add(struct places *p, int64_t offset)
 {
-  if (p->count == 0 && add_block(p, 0, 2) == NULL) {
+  if (p->count == 0 && add_block(p, 0, 2) == nullptr) {
     places_free(p);
-    return NULL;
+    return nullptr;
   }
   const int is_last = is_past_end(p, offset);
   struct spot s = {p->block_count - 1, p->blocks[p->block_count - 1]->count};
   if (!is_last)
     s = seek(p, offset);
   if (make_room(p, &s) != 0)
-    return NULL;
+    return nullptr;
   struct places_block *b = p->blocks[s.block];
   struct place *place = b->all + s.place;
   memmove(place + 1, place, (b->count++ - s.place) * sizeof *place);
@@ -137,7 +137,7 @@ void places_free(struct places *p)
 {
   free_first_blocks(p, p->block_count);
   free(p->blocks);
-  *p = (struct places){0};
+  *p = (struct places){};
 }
 
 static uint64_t value_bytes_below(const struct places *p, int64_t offset)
@@ -177,7 +177,7 @@ struct place *places_from(const struct places *p, int64_t offset, size_t *count)
 {
   *count = 0;
   if (is_past_end(p, offset))
-    return NULL;
+    return nullptr;
   const struct spot s = seek(p, offset);
   *count = p->blocks[s.block]->count - s.place;
   return p->blocks[s.block]->all + s.place;
@@ -187,5 +187,5 @@ struct place *places_get(const struct places *p, int64_t offset)
 {
   size_t count;
   struct place *found = places_from(p, offset, &count);
-  return found != NULL && found->offset == offset ? found : NULL;
+  return found != nullptr && found->offset == offset ? found : nullptr;
 }

@@ -34,15 +34,15 @@ const char *reader_get(struct reader *r, uint64_t at, size_t count)
 {
   if (!reader_has(r, at, count) &&
       (at + count > r->end || reader_has_failed(r) || fill(r, at, count) != 0))
-    return NULL;
+    return nullptr;
   return r->window.data + (at - r->window_at);
 }
 
 struct slice reader_piece(struct reader *r, uint64_t at, uint64_t end)
 {
   const size_t count = end - at < READER_WINDOW_BYTES ? (size_t)(end - at) : READER_WINDOW_BYTES;
-  const char *data = at < end ? reader_get(r, at, count) : NULL;
-  return (struct slice){data, data != NULL ? count : 0};
+  const char *data = at < end ? reader_get(r, at, count) : nullptr;
+  return (struct slice){data, data != nullptr ? count : 0};
 }
 
 uint32_t reader_checksum(struct reader *r, uint32_t crc, uint64_t at, uint64_t end)

@@ -19,8 +19,8 @@ static int give_up(struct wal *w, const char *why)
 {
   struct file *file = w->rewrite.next.file;
   error_set(&w->given_up, "%s", why);
-  if (file != NULL)
-    (void)file->vtable->truncate(file, 0, NULL);
+  if (file != nullptr)
+    (void)file->vtable->truncate(file, 0, nullptr);
   rewrite_cancel(w);
   return -1;
 }
@@ -32,7 +32,7 @@ static int copy_record(struct wal *w, const struct log_record *r, enum selection
   struct place *place;
   if (!log_needs(w->log, r, &place) && selection == NEEDED_RECORDS)
     return 0;
-  if (place != NULL)
+  if (place != nullptr)
     place_set_position(place, !w->side, wal_file_end(next));
   if (wal_file_add(next, r, e) != 0)
     return -1;
@@ -83,7 +83,7 @@ static int replace(struct wal *w, struct error *e)
   wal_file_close(&w->current);
   reader_reset(&w->reader);
   w->current = w->rewrite.next;
-  w->rewrite.next = (struct wal_file){0};
+  w->rewrite.next = (struct wal_file){};
   w->rewrite.first_end = wal_file_end(&w->current);
   w->side = !w->side;
   w->is_syncing = 0;
@@ -124,9 +124,9 @@ static void step_done(struct file_sync *self, const char *why)
   struct error e;
   if (w->failure.text[0] != '\0')
     why = w->failure.text;
-  if (why == NULL && (w->state == WAL_COPIES ? step(w, &e) : finish(w, &e)) == 0)
+  if (why == nullptr && (w->state == WAL_COPIES ? step(w, &e) : finish(w, &e)) == 0)
     return;
-  (void)give_up(w, why != NULL ? why : e.text);
+  (void)give_up(w, why != nullptr ? why : e.text);
   w->changed(w->ctx);
 }
 

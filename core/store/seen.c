@@ -38,22 +38,22 @@ static int resize(struct seen *s, unsigned bits)
 {
   if (bits > LAST_BITS)
     return -1;
-  if (bits >= SUMS_FROM_BITS && s->sums == NULL) {
-    if ((s->sums = calloc(SEEN_BUCKETS, sizeof *s->sums)) == NULL)
+  if (bits >= SUMS_FROM_BITS && s->sums == nullptr) {
+    if ((s->sums = calloc(SEEN_BUCKETS, sizeof *s->sums)) == nullptr)
       return -1;
     seen_add_up(s, s->sums);
   }
   uint64_t *slots = calloc(1, slots_bytes(bits));
-  if (slots == NULL)
+  if (slots == nullptr)
     return -1;
   struct entry *entries = realloc(s->entries, entries_bytes(bits));
-  if (entries == NULL) {
+  if (entries == nullptr) {
     free(slots);
     return -1;
   }
   s->entries = entries;
   size_t mask = ((size_t)1 << bits) - 1;
-  for (size_t old = 0; s->slots != NULL && old <= mask / 2; old++) {
+  for (size_t old = 0; s->slots != nullptr && old <= mask / 2; old++) {
     if (s->slots[old] == 0)
       continue;
     size_t i = seen_home(s->slots[old], bits);
@@ -70,15 +70,15 @@ static int resize(struct seen *s, unsigned bits)
 struct seen *seen_new(void)
 {
   struct seen *s = calloc(1, sizeof *s);
-  if (s != NULL && resize(s, FIRST_BITS) == 0)
+  if (s != nullptr && resize(s, FIRST_BITS) == 0)
     return s;
   seen_free(s);
-  return NULL;
+  return nullptr;
 }
 
 void seen_free(struct seen *s)
 {
-  if (s == NULL)
+  if (s == nullptr)
     return;
   free(s->slots);
   free(s->entries);
@@ -92,8 +92,8 @@ void seen_free(struct seen *s)
 size_t seen_bytes(const struct seen *s)
 {
   return sizeof *s + slots_bytes(s->bits) + entries_bytes(s->bits) + s->text.capacity +
-         s->fingerprints.capacity + (s->sums != NULL ? SEEN_BUCKETS * sizeof *s->sums : 0) +
-         (s->summaries != NULL ? SEEN_BUCKETS * sizeof *s->summaries : 0);
+         s->fingerprints.capacity + (s->sums != nullptr ? SEEN_BUCKETS * sizeof *s->sums : 0) +
+         (s->summaries != nullptr ? SEEN_BUCKETS * sizeof *s->summaries : 0);
 }
 
 /* -- Values */
@@ -163,7 +163,7 @@ static int insert(struct seen *s, size_t i, const struct value *v)
   s->entries[s->count++] = (struct entry){v->hash, s->text.length};
   (void)bytes_append_slice(&s->text, v->text);
   (void)bytes_append_byte(&s->text, ',');
-  if (s->sums != NULL)
+  if (s->sums != nullptr)
     seen_add_to_sum(s->sums, v->hash);
   return 1;
 }

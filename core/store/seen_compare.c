@@ -13,8 +13,8 @@ void seen_digest(const struct seen *s, size_t bucket_count, uint64_t *out)
 {
   size_t width = SEEN_BUCKETS / bucket_count;
   uint64_t own[SEEN_BUCKETS];
-  const uint64_t *sums = s->sums != NULL ? s->sums : memset(own, 0, sizeof own);
-  if (s->sums == NULL)
+  const uint64_t *sums = s->sums != nullptr ? s->sums : memset(own, 0, sizeof own);
+  if (s->sums == nullptr)
     seen_add_up(s, own);
   for (size_t bucket = 0; bucket < bucket_count; bucket++) {
     out[bucket] = 0;
@@ -132,11 +132,11 @@ static void add_visited(void *summary, size_t index, uint64_t fingerprint)
 
 struct seen_summary seen_summarize(struct seen *s, uint64_t range)
 {
-  struct seen_summary summary = {0};
+  struct seen_summary summary = {};
   keep_fingerprints(s);
-  if (s->summaries == NULL && s->count > SEEN_BUCKETS)
+  if (s->summaries == nullptr && s->count > SEEN_BUCKETS)
     s->summaries = calloc(SEEN_BUCKETS, sizeof *s->summaries);
-  if (s->summaries == NULL || range / 2 >= SEEN_BUCKETS) {
+  if (s->summaries == nullptr || range / 2 >= SEEN_BUCKETS) {
     seen_visit(s, range, add_visited, &summary);
     return summary;
   }

@@ -48,7 +48,7 @@ struct segment {
 static int open_segment(struct segments *s, struct segment *data, struct error *e)
 {
   struct file *file = s->open(s->ctx, s->number, e);
-  if (file == NULL)
+  if (file == nullptr)
     return -1;
   *data = (struct segment){.from = reader_of(file)};
   return 0;
@@ -91,7 +91,7 @@ static int read_header(struct segment *data, uint64_t number, struct error *e)
 static size_t parse(struct segment *data, uint64_t position, struct record *r)
 {
   const char *at = reader_get(&data->from, position, RECORD_BYTES);
-  if (at == NULL)
+  if (at == nullptr)
     return 0;
   const uint64_t left = data->from.end - position, checksum = wal_integer(at, 4);
   size_t length = (size_t)wal_integer(at + 4, 4), key = (size_t)wal_integer(at + 8, 4);
@@ -101,7 +101,7 @@ static size_t parse(struct segment *data, uint64_t position, struct record *r)
       checksum != reader_checksum(&data->from, data->salt, position + 4, position + length))
     return 0;
   at = reader_get(&data->from, position, length);
-  if (at == NULL)
+  if (at == nullptr)
     return 0;
   r->change = (struct log_record){.kind = (enum log_kind)type,
                                   .offset = (int64_t)wal_integer(at + 24, 8),

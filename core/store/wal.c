@@ -1,6 +1,7 @@
 #include "store/wal.h"
 
 #include <inttypes.h>
+#include <stdckdint.h>
 #include <stddef.h>
 
 /* --- the store of the log ------------------------------------------------------------ */
@@ -8,18 +9,19 @@
 static int reserve(struct log_store *self, size_t bytes)
 {
   struct wal *w = (struct wal *)self;
-  if (bytes > UINT32_MAX - WAL_RECORD_BYTES)
+  uint32_t record_bytes;
+  if (ckd_add(&record_bytes, bytes, (size_t)WAL_RECORD_BYTES))
     return -1;
-  return bytes_reserve(&w->current.tail, WAL_RECORD_BYTES + bytes);
+  return bytes_reserve(&w->current.tail, record_bytes);
 }
 
 static uint64_t write_change(struct log_store *self, const struct log_record *r,
                              struct place *place)
 {
   struct wal *w = (struct wal *)self;
-  if (place != NULL)
+  if (place != nullptr)
     place_set_position(place, w->side, wal_file_end(&w->current));
-  (void)wal_file_add(&w->current, r, NULL); /* there is room */
+  (void)wal_file_add(&w->current, r, nullptr); /* there is room */
   w->last++;
   w->refusal.text[0] = '\0';
   (void)wal_file_write(&w->current, &w->refusal);
@@ -30,7 +32,7 @@ static uint64_t write_change(struct log_store *self, const struct log_record *r,
 static size_t span_of(const struct wal *w, size_t head, const struct place *places, size_t count)
 {
   /* Copying so many bytes costs about as much as another read. */
-  const uint64_t near_bytes = w->current.file->vtable->prefetch != NULL ? 64 : 2048;
+  const uint64_t near_bytes = w->current.file->vtable->prefetch != nullptr ? 64 : 2048;
   const uint64_t begin = place_position(places, w->side);
   uint64_t end = begin + head + places->value_bytes;
   for (size_t i = 1; i < count; i++) {
@@ -49,7 +51,7 @@ static void prefetch(const struct wal *w, size_t head, const struct place *place
   enum { AHEAD = 4 };
   struct file *file = w->current.file;
   const struct place *later = &places[count > AHEAD ? AHEAD : count - 1];
-  if (file->vtable->prefetch != NULL)
+  if (file->vtable->prefetch != nullptr)
     file->vtable->prefetch(file, place_position(later, w->side), head + later->value_bytes);
 }
 
@@ -69,7 +71,7 @@ static int read_value(struct log_store *self, struct slice key, const struct pla
     w->reader.file = w->current.file;
     w->reader.end = w->current.bytes;
     const char *record = reader_get(&w->reader, position, length);
-    if (record != NULL && w->current.version == WAL_VERSION &&
+    if (record != nullptr && w->current.version == WAL_VERSION &&
         wal_is_entry(record, length, position, key, places->offset)) {
       *value = (struct slice){record + head, places->value_bytes};
       return 0;
@@ -92,7 +94,7 @@ int wal_verify(struct wal *w, struct error *e)
 {
   struct file *file = w->current.file;
   struct error why;
-  if (file == NULL || file->vtable->verify == NULL)
+  if (file == nullptr || file->vtable->verify == nullptr)
     return 0;
   const int result = file->vtable->verify(file, &why);
   if (result < 0)
@@ -137,11 +139,11 @@ static void sync_done(struct file_sync *self, const char *why)
   w->is_syncing = 0;
   if (w->state == WAL_RENAMES)
     w->state = WAL_IDLE;
-  if (why != NULL) {
+  if (why != nullptr) {
     error_set(&w->failure, "%s", why);
   } else {
     w->synced_bytes = w->target_bytes;
-    if (wal_file_note(&w->current, w->synced_bytes, NULL) == 0)
+    if (wal_file_note(&w->current, w->synced_bytes, nullptr) == 0)
       w->durable = w->target;
   }
   w->changed(w->ctx);
@@ -201,7 +203,7 @@ static int restore(struct wal *w, const struct log_record *r, uint64_t position,
                      r->offset);
   if (result < 0)
     return error_set(e, "%s", result == LOG_UNREADABLE ? w->unreadable.text : "out of memory");
-  if (place != NULL)
+  if (place != nullptr)
     place_set_position(place, w->side, position);
   if (log_bytes(w->log) > w->store.max_bytes)
     return error_set(
@@ -245,7 +247,7 @@ int wal_flush(struct wal *w, struct error *e)
   if (f->file->vtable->flush(f->file, &w->failure) != 0)
     return error_set(e, "%s", w->failure.text);
   if (f->version == WAL_VERSION)
-    (void)wal_file_note(f, f->bytes, NULL); /* on a full disk, the next sync does it */
+    (void)wal_file_note(f, f->bytes, nullptr); /* on a full disk, the next sync does it */
   return 0;
 }
 
@@ -255,7 +257,7 @@ int wal_cut_tail(struct wal *w, struct error *e)
   if (f->file->vtable->truncate(f->file, f->bytes, e) != 0)
     return -1;
   f->obstacle.text[0] = '\0';
-  (void)wal_file_write(f, NULL); /* the next write retries */
+  (void)wal_file_write(f, nullptr); /* the next write retries */
   return 0;
 }
 

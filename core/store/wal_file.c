@@ -17,10 +17,10 @@ int wal_file_create(struct wal_file *f, struct file *file, struct error *e)
 
 void wal_file_close(struct wal_file *f)
 {
-  if (f->file != NULL)
+  if (f->file != nullptr)
     f->file->vtable->close(f->file);
   bytes_free(&f->tail);
-  *f = (struct wal_file){0};
+  *f = (struct wal_file){};
 }
 
 int wal_file_add(struct wal_file *f, const struct log_record *r, struct error *e)
@@ -39,7 +39,7 @@ static void pad(struct wal_file *f)
   uint64_t room = f->bytes < MAX_PADDING ? f->bytes : MAX_PADDING;
   if (room < MIN_PADDING)
     room = MIN_PADDING;
-  if (f->file->vtable->pad != NULL && f->padded < f->bytes + room) {
+  if (f->file->vtable->pad != nullptr && f->padded < f->bytes + room) {
     f->padded = f->bytes + 2 * room;
     f->file->vtable->pad(f->file, f->padded);
   }

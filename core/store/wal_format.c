@@ -98,7 +98,7 @@ int wal_encode(struct bytes *to, const struct log_record *r, uint64_t position)
 /* Returns the version, 0 if the file ends within its header, or -1 with `e` filled. */
 static int read_version(struct slice data, struct error *e)
 {
-  static const char zeros[WAL_SLOTS_AT] = {0};
+  static const char zeros[WAL_SLOTS_AT] = {};
   char whole[WAL_SLOTS_AT];
   if (data.length == 0 ||
       (data.length <= sizeof zeros && memcmp(data.data, zeros, data.length) == 0))
@@ -158,7 +158,7 @@ int wal_parse(struct reader *from, int version, uint64_t position, struct wal_re
 {
   const size_t head = wal_record_bytes(version);
   const char *at = reader_get(from, position, head);
-  if (at == NULL)
+  if (at == nullptr)
     return 0;
   const uint64_t checksum = wal_integer(at, 4), type = wal_integer(at + head - 4, 4);
   const size_t length = (size_t)wal_integer(at + 4, 4);
@@ -170,7 +170,7 @@ int wal_parse(struct reader *from, int version, uint64_t position, struct wal_re
       reader_checksum(from, seed, position + 4, position + length) != checksum)
     return 0;
   at = reader_get(from, position, length);
-  if (at == NULL || crc32c(seed, at + 4, length - 4) != checksum)
+  if (at == nullptr || crc32c(seed, at + 4, length - 4) != checksum)
     return 0;
   wal_decode(at, version, r);
   return 1;
@@ -191,7 +191,7 @@ int wal_is_hole(struct reader *from, uint64_t at, uint64_t end)
 {
   enum { HOLE_BYTES = 32 }; /* a record's fields never have this many zeros in a row */
   size_t zeroes = 0;
-  for (const char *c; at < end && zeroes < HOLE_BYTES && (c = reader_get(from, at, 1)) != NULL;
+  for (const char *c; at < end && zeroes < HOLE_BYTES && (c = reader_get(from, at, 1)) != nullptr;
        at++)
     zeroes = *c == '\0' ? zeroes + 1 : 0;
   return zeroes == HOLE_BYTES;
@@ -275,7 +275,7 @@ int wal_read(struct file *file, wal_take *take, void *ctx, struct wal_found *fou
   int result = found->version < 0 ? -1 : 0;
   if (found->version == WAL_VERSION)
     read_slots(start.data + WAL_SLOTS_AT, found);
-  if (found->version == WAL_MARKED && file->vtable->noted_synced != NULL)
+  if (found->version == WAL_MARKED && file->vtable->noted_synced != nullptr)
     found->synced = file->vtable->noted_synced(file);
   if (found->version >= WAL_UNMARKED)
     result = read_records(&from, take, ctx, found, e);
@@ -326,7 +326,7 @@ static void drop(struct wal_salvage *s, uint64_t at, uint64_t end)
   if (at >= end)
     return;
   s->dropped_bytes += end - at;
-  if (s->drop != NULL)
+  if (s->drop != nullptr)
     s->drop(s->ctx, at, end);
 }
 
@@ -341,7 +341,7 @@ static int salvage_records(struct reader *from, const struct wal_found *found,
       continue;
     }
     drop(s, valid_end, at);
-    if (!r.is_mark && s->take != NULL && s->take(s->ctx, &r.change, e) != 0)
+    if (!r.is_mark && s->take != nullptr && s->take(s->ctx, &r.change, e) != 0)
       return -1;
     s->records += !r.is_mark;
     valid_end = at += r.length;
@@ -354,7 +354,7 @@ static int salvage_records(struct reader *from, const struct wal_found *found,
 int wal_salvage(struct file *file, struct wal_salvage *s, struct error *e)
 {
   struct reader from = reader_of(file);
-  struct wal_found found = {0};
+  struct wal_found found = {};
   int result = salvage_header(&from, &found, e);
   s->knows_end = found.synced > 0;
   if (result == 0 && found.version > 0)

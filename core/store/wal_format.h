@@ -104,7 +104,7 @@ int wal_is_hole(struct reader *from, uint64_t at, uint64_t end);
 /* Reads a little-endian integer of up to 8 bytes. */
 ALWAYS_INLINE uint64_t wal_integer(const char *at, int bytes)
 {
-  unsigned char b[8] = {0};
+  unsigned char b[8] = {};
   memcpy(b, at, (size_t)bytes);
   return b[0] | (uint64_t)b[1] << 8 | (uint64_t)b[2] << 16 | (uint64_t)b[3] << 24 |
          (uint64_t)b[4] << 32 | (uint64_t)b[5] << 40 | (uint64_t)b[6] << 48 | (uint64_t)b[7] << 56;

@@ -88,7 +88,7 @@ static int read_field(struct envelope *e, struct json_reader *r, struct slice ke
 /* Like Maelstrom, reads the first value and ignores the rest of the line. */
 int envelope_read(struct envelope *e, struct slice line, struct error *why)
 {
-  struct bytes scratch = {0};
+  struct bytes scratch = {};
   struct json_reader r;
   struct slice key;
   int more = -1;
@@ -101,7 +101,7 @@ int envelope_read(struct envelope *e, struct slice line, struct error *why)
   if (kind == JSON_OBJECT && bytes_reserve(&e->names, line.length) == 0 && json_enter(&r) == 0)
     while ((more = json_next_key(&r, &key)) == 1 && read_field(e, &r, key, why) == 0) {
     }
-  if (r.error != NULL)
+  if (r.error != nullptr)
     error_set(why, "it is not JSON: byte %zu: %s", r.error_position, r.error);
   else if (more != 0)
     error_set(why, kind == JSON_OBJECT ? "out of memory" : "it is not a JSON object");
@@ -122,15 +122,15 @@ static size_t string_end(struct slice line, size_t at)
 /* Takes the value at the start of `rest`, if the envelope still lacks the field `key`. */
 static void salvage_field(struct envelope *e, struct slice key, int is_in_body, struct slice rest)
 {
-  struct bytes scratch = {0};
+  struct bytes scratch = {};
   struct json_reader r;
   struct number n;
   json_reader_init(&r, rest, 0, &scratch);
   const enum json_kind kind = json_peek(&r);
   if (!is_in_body && kind == JSON_STRING) {
-    if (e->src.data == NULL && slice_equal(key, SLICE("src")))
+    if (e->src.data == nullptr && slice_equal(key, SLICE("src")))
       (void)keep_string(e, &r, &e->src);
-    else if (e->dest.data == NULL && slice_equal(key, SLICE("dest")))
+    else if (e->dest.data == nullptr && slice_equal(key, SLICE("dest")))
       (void)keep_string(e, &r, &e->dest);
   } else if (is_in_body && kind == JSON_NUMBER && !e->has_msg_id &&
              slice_equal(key, SLICE("msg_id")) && json_read_number(&r, &n) == 0) {

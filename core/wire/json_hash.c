@@ -43,7 +43,7 @@ static size_t separator_length(struct slice text, size_t at)
 
 static struct text_sums sums_of(struct slice text, int splits_at_slash)
 {
-  struct text_sums sums = {0};
+  struct text_sums sums = {};
   for (size_t start = 0, end = 0; start < text.length; start = end) {
     while (end < text.length && !is_separator(text.data[end]) &&
            !(splits_at_slash && text.data[end] == '/'))
@@ -93,7 +93,7 @@ static uint64_t of_string(const struct walk *w, struct slice text, uint64_t path
   const int may_be_json = text.length > 0 && (text.data[0] == '[' || text.data[0] == '{');
   uint64_t hash;
   if (may_be_json && !w->is_in_string &&
-      of_text(inner, text, mix(path, JSON_STRING, 0), &hash) == NULL)
+      of_text(inner, text, mix(path, JSON_STRING, 0), &hash) == nullptr)
     return hash;
   const struct text_sums sums = sums_of(text, path == ROOT);
   return mix(path, JSON_STRING, sums.words + sums.separators);
@@ -110,16 +110,16 @@ static void sample_key(struct key_sample *sample, uint64_t hash)
 static uint64_t of_object(struct walk *w, uint64_t path, struct key_sample *sample)
 {
   struct json_reader *r = &w->reader;
-  struct slice key = {0};
+  struct slice key = {};
   uint64_t sum = 0;
   (void)json_enter(r);
-  while (r->error == NULL && json_next_key(r, &key) == 1) {
+  while (r->error == nullptr && json_next_key(r, &key) == 1) {
     const uint64_t member = mix(path, JSON_OBJECT, hash_bytes(key.data, key.length, 0));
-    if (sample != NULL)
+    if (sample != nullptr)
       sample_key(sample, member);
     if (path == ROOT && w->share == JSON_SHARE_MEMBERS)
       sum += member;
-    sum += of_value(w, member, NULL);
+    sum += of_value(w, member, nullptr);
   }
   return sum;
 }
@@ -128,10 +128,10 @@ static uint64_t of_array(struct walk *w, uint64_t path)
 {
   struct json_reader *r = &w->reader;
   const uint64_t inside = mix(path, JSON_ARRAY, 0);
-  struct key_sample sample = {0};
+  struct key_sample sample = {};
   uint64_t merged = 0, apart = 0;
   (void)json_enter(r);
-  while (r->error == NULL && json_next(r, ']') == 1) {
+  while (r->error == nullptr && json_next(r, ']') == 1) {
     const uint64_t item = of_value(w, inside, &sample);
     merged += item;
     apart += hash_u64(item);
@@ -168,9 +168,9 @@ static uint64_t of_value(struct walk *w, uint64_t path, struct key_sample *sampl
 
 static const char *of_text(struct walk w, struct slice text, uint64_t path, uint64_t *out)
 {
-  struct bytes scratch = {0};
+  struct bytes scratch = {};
   json_reader_init(&w.reader, text, JSON_WIDE_DEPTH, &scratch);
-  *out = of_value(&w, path, NULL);
+  *out = of_value(&w, path, nullptr);
   (void)json_end(&w.reader);
   bytes_free(&scratch);
   return w.reader.error;

@@ -9,7 +9,7 @@ void json_index_free(struct json_index *index)
   free(index->items);
   bytes_free(&index->text);
   map_free(&index->by_name);
-  *index = (struct json_index){0};
+  *index = (struct json_index){};
 }
 
 static uint64_t hash_of(struct slice name)
@@ -20,7 +20,7 @@ static uint64_t hash_of(struct slice name)
 const struct json_item *json_index_find(const struct json_index *index, struct slice name)
 {
   const struct json_item *item = map_get(&index->by_name, hash_of(name));
-  return item != NULL && slice_equal(item->name, name) ? item : NULL;
+  return item != nullptr && slice_equal(item->name, name) ? item : nullptr;
 }
 
 /* Reads the next item. The text must be valid. The item's name points into that text unless it has
@@ -43,7 +43,7 @@ static int read_item(struct json_reader *r, int is_list, struct json_item *item)
 static int read_items(struct json_index *index, struct bytes *scratch)
 {
   struct json_reader r;
-  struct json_item item = {0};
+  struct json_item item = {};
   int more;
   json_reader_init(&r, bytes_slice(&index->text), JSON_MAX_DEPTH, scratch);
   index->is_list = json_peek(&r) == JSON_ARRAY;
@@ -52,10 +52,10 @@ static int read_items(struct json_index *index, struct bytes *scratch)
   for (; (more = read_item(&r, index->is_list, &item)) == 1; item.place++) {
     if (item.name.data < r.text || item.name.data > r.end)
       return -1; /* the name was decoded into the scratch buffer */
-    if (index->items == NULL)
+    if (index->items == nullptr)
       continue;
     index->items[item.place] = item;
-    if (map_get(&index->by_name, hash_of(item.name)) != NULL ||
+    if (map_get(&index->by_name, hash_of(item.name)) != nullptr ||
         map_set(&index->by_name, hash_of(item.name), &index->items[item.place]) != 0)
       return -1;
   }
@@ -74,13 +74,13 @@ static int build(struct json_index *index, struct json_reader r)
       read_items(index, r.scratch) != 0)
     return -1;
   index->items = calloc(index->count + 1, sizeof *index->items);
-  return index->items == NULL ? -1 : read_items(index, r.scratch);
+  return index->items == nullptr ? -1 : read_items(index, r.scratch);
 }
 
 int json_index_take(struct json_index *index, struct slice text)
 {
   struct json_reader r;
-  struct bytes scratch = {0};
+  struct bytes scratch = {};
   json_index_free(index);
   json_reader_init(&r, text, JSON_MAX_DEPTH, &scratch);
   const int result = build(index, r);

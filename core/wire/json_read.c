@@ -51,7 +51,7 @@ static double short_decimal(const char *p, const char *end)
 }
 
 /* Reads a number whose fraction or exponent begins at p. Not inlined, to keep integers cheap. */
-__attribute__((noinline)) static int read_double(struct json_reader *r, const char *p, double *out)
+[[gnu::noinline]] static int read_double(struct json_reader *r, const char *p, double *out)
 {
   if (p < r->end && *p == '.') {
     if (!is_digit(++p, r->end))
@@ -76,7 +76,7 @@ __attribute__((noinline)) static int read_double(struct json_reader *r, const ch
   if (bytes_append(r->scratch, r->at, (size_t)(p - r->at)) != 0 ||
       bytes_append_byte(r->scratch, '\0') != 0)
     return json_fail(r, r->at, "out of memory");
-  *out = strtod(r->scratch->data, NULL);
+  *out = strtod(r->scratch->data, nullptr);
   if (isinf(*out))
     return json_fail(r, r->at, "number is too large for a double");
   r->at = p;
@@ -119,7 +119,7 @@ static int32_t unicode_escape(const char *p, const char *end)
     return -1;
   for (int i = 2; i < 6; i++) {
     const char *digit = memchr(digits, p[i], sizeof digits - 1);
-    if (digit == NULL)
+    if (digit == nullptr)
       return -1;
     unit = unit * 16 + (int32_t)((digit - digits) % 16);
   }
@@ -132,8 +132,8 @@ static size_t decode_escape(const char **cursor, const char *end, char *out, con
 {
   static const char names[] = "\"\\/bfnrt", meanings[] = "\"\\/\b\f\n\r\t";
   const char *p = *cursor;
-  const char *name = end - p >= 2 ? memchr(names, p[1], sizeof names - 1) : NULL;
-  if (name != NULL) {
+  const char *name = end - p >= 2 ? memchr(names, p[1], sizeof names - 1) : nullptr;
+  if (name != nullptr) {
     *out = meanings[name - names];
     *cursor = p + 2;
     return 1;

@@ -55,7 +55,7 @@ void json_reader_init(struct json_reader *r, struct slice text, int max_depth,
 /* Records the first error and its place in the text. Returns -1. */
 static inline int json_fail(struct json_reader *r, const char *at, const char *why)
 {
-  if (r->error == NULL) {
+  if (r->error == nullptr) {
     r->error = why;
     r->error_position = (size_t)(at - r->text);
   }

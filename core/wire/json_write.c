@@ -11,15 +11,14 @@ static int write_escape(struct bytes *out, unsigned char c)
   static const char escaped[] = "\"\\\b\f\n\r\t", names[] = "\"\\bfnrt";
   const char *known = memchr(escaped, c, sizeof escaped - 1);
   char text[] = {'\\', 'u', '0', '0', hex[c >> 4], hex[c & 15]};
-  if (known == NULL)
+  if (known == nullptr)
     return bytes_append(out, text, sizeof text);
   text[1] = names[known - escaped];
   return bytes_append(out, text, 2);
 }
 
 /* Writes a string that may need escapes. Not inlined, which makes plain strings cheaper. */
-__attribute__((noinline)) static int write_mixed(struct bytes *out, struct slice string,
-                                                 int is_lenient)
+[[gnu::noinline]] static int write_mixed(struct bytes *out, struct slice string, int is_lenient)
 {
   const size_t before = out->length;
   int result = bytes_append_byte(out, '"');

@@ -24,7 +24,7 @@ char *lines_room(struct lines *l, size_t want, size_t *room)
     bytes_trim(b, KEPT_BYTES);
   }
   if (bytes_reserve(b, want) != 0)
-    return NULL;
+    return nullptr;
   *room = b->capacity - b->length;
   return b->data + b->length;
 }
@@ -42,14 +42,14 @@ enum lines_result lines_next(struct lines *l, struct slice *line)
   while (l->scanned < b->length) {
     size_t begin = l->begin;
     const char *newline = memchr(b->data + l->scanned, '\n', b->length - l->scanned);
-    size_t end = newline == NULL ? b->length : (size_t)(newline - b->data);
+    size_t end = newline == nullptr ? b->length : (size_t)(newline - b->data);
     const int was_skipping = l->is_skipping, is_long = end - begin > l->limit_bytes;
-    if (newline == NULL && !was_skipping && !is_long) {
+    if (newline == nullptr && !was_skipping && !is_long) {
       l->scanned = end;
       break;
     }
-    l->is_skipping = newline == NULL;
-    pass(l, newline == NULL ? end : end + 1);
+    l->is_skipping = newline == nullptr;
+    pass(l, newline == nullptr ? end : end + 1);
     *line = (struct slice){b->data + begin, is_long ? l->limit_bytes : end - begin};
     if (!was_skipping)
       return is_long ? LINES_TOO_LONG : LINES_LINE;

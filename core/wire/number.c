@@ -51,7 +51,7 @@ size_t number_write_double(char *out, double value)
   }
   for (int digits = 15; digits <= 17; digits++) { /* 17 always read back as the same double */
     length = snprintf(out, NUMBER_DOUBLE_MAX, "%.*g", digits, value);
-    if (digits == 17 || strtod(out, NULL) == value)
+    if (digits == 17 || strtod(out, nullptr) == value)
       break;
   }
   if (out[strcspn(out, ".e")] == '\0') {
@@ -67,6 +67,6 @@ int number_is_int(struct slice text, int64_t *out)
   if (text.length == 0 || text.length > NUMBER_INT_MAX || text.data[0] == '"')
     return 0;
   memcpy(digits, text.data, text.length);
-  *out = strtoll(digits, NULL, 10);
+  *out = strtoll(digits, nullptr, 10);
   return slice_equal(text, (struct slice){digits, number_write_int(digits, *out)});
 }

@@ -70,7 +70,7 @@ static int rewrite_with(struct durable *d, int (*rewrite)(struct wal *w, struct 
   if (wal_verify(&d->wal, &d->wal.given_up) != 0 || remove_obstacle(d, &d->wal.given_up) != 0)
     return -1;
   struct file *f = recovery_file(d->node, bytes_slice(&d->name), "+new", &d->wal.given_up);
-  return f == NULL ? -1 : rewrite(&d->wal, f);
+  return f == nullptr ? -1 : rewrite(&d->wal, f);
 }
 
 int durable_rewrite(struct durable *d)

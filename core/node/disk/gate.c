@@ -58,14 +58,14 @@ void gate_note_change(struct durable *d)
   } else if (log->syncing != 0 && log->next_stamp == 0) {
     log->next_stamp = g->stamp;
   }
-  if (d->node->current != NULL)
+  if (d->node->current != nullptr)
     d->node->current->gate_stamp = g->stamp;
 }
 
 void gate_note_read(struct durable *d, uint64_t position)
 {
   struct node *n = d->node;
-  if (!n->gate.is_used || n->current == NULL)
+  if (!n->gate.is_used || n->current == nullptr)
     return;
   n->gate.has_used_log = 1;
   if (position > d->wal.durable)
@@ -80,7 +80,7 @@ void gate_note_script_sync(struct durable *d)
 void gate_end_step(struct gate *g)
 {
   g->has_used_log = 0;
-  for (struct durable *d = g->logs; d != NULL; d = d->gated.next) {
+  for (struct durable *d = g->logs; d != nullptr; d = d->gated.next) {
     if (d->gated.is_fresh)
       d->gated.unattended = d->gated.needed;
     d->gated.is_fresh = 0;
@@ -93,7 +93,7 @@ static void forget(struct durable *d)
   while (*link != d)
     link = &(*link)->gated.next;
   *link = d->gated.next;
-  d->gated = (struct gated_log){0};
+  d->gated = (struct gated_log){};
 }
 
 void gate_before_sync(struct durable *d)
@@ -203,7 +203,7 @@ int gate_hold(struct node *n, struct slice dest, struct slice line, int is_error
   const struct header h = {.ticket = g->tickets + 1,
                            .msg_id = n->next_msg_id,
                            .stamp = g->stamp,
-                           .task_stamp = n->current != NULL ? n->current->gate_stamp : 0,
+                           .task_stamp = n->current != nullptr ? n->current->gate_stamp : 0,
                            .dest_length = dest.length,
                            .line_length = line.length,
                            .is_error = is_error != 0,
@@ -225,7 +225,7 @@ int gate_hold(struct node *n, struct slice dest, struct slice line, int is_error
 static uint64_t start_syncs(struct gate *g, struct failure *f)
 {
   uint64_t first_stamp = NO_STAMP;
-  for (struct durable *d = g->logs, *next; d != NULL; d = next) {
+  for (struct durable *d = g->logs, *next; d != nullptr; d = next) {
     struct error e;
     next = d->gated.next;
     if (d->gated.first_stamp > g->held_stamp)
@@ -247,7 +247,7 @@ static uint64_t start_syncs(struct gate *g, struct failure *f)
 
 static void refuse(struct node *n, struct slice line, const struct failure *f)
 {
-  struct envelope m = {0};
+  struct envelope m = {};
   struct error ignored;
   const char *why = f->why.text[0] != '\0' ? f->why.text : "a closed log could not be synced";
   if (!n->gate.is_failing)
@@ -266,7 +266,7 @@ static void refuse(struct node *n, struct slice line, const struct failure *f)
 static void start_time_out(struct node *n, const struct header *h)
 {
   struct task *t = map_get(&n->rpcs, (uint64_t)h->msg_id);
-  if (t == NULL || t->gate_ticket != h->ticket)
+  if (t == nullptr || t->gate_ticket != h->ticket)
     return;
   t->gate_ticket = 0;
   heap_insert(&n->waiting, &t->waiter.item,
@@ -295,7 +295,7 @@ static void pass_messages(struct waiter *self)
     start_time_out(n, &h);
     g->first += size_of(&h);
   }
-  g->is_failing &= g->logs != NULL;
+  g->is_failing &= g->logs != nullptr;
   if (g->first >= g->held.length / 2) { /* so moving the rest takes amortised linear time */
     bytes_consume(&g->held, g->first);
     g->first = 0;
@@ -307,7 +307,7 @@ static void pass_messages(struct waiter *self)
 
 void gate_free(struct gate *g)
 {
-  while (g->logs != NULL)
+  while (g->logs != nullptr)
     forget(g->logs);
   bytes_free(&g->held);
   g->first = 0;

@@ -57,7 +57,7 @@ int gate_collect(struct node *n, lua_State *L, struct error *e);
 
 static inline int gate_is_closed(const struct gate *g)
 {
-  return g->is_used && (g->logs != NULL || g->held.length > 0);
+  return g->is_used && (g->logs != nullptr || g->held.length > 0);
 }
 
 /* Holds a copy of a line, which ends in a newline. Returns 0, or -1 on out of memory. */

@@ -74,7 +74,7 @@ static int end_file(struct recovery *r, const char *end, struct file *f, int res
 static int write_file(struct recovery *r, const char *end, struct slice content, struct error *e)
 {
   struct file *f = recovery_file(r->node, r->name, end, e);
-  return f == NULL ? -1 : end_file(r, end, f, f->vtable->append(f, content, e), e);
+  return f == nullptr ? -1 : end_file(r, end, f, f->vtable->append(f, content, e), e);
 }
 
 /* Returns the number that follows `word` in a file's suffix, or 0 if the suffix has another
@@ -86,8 +86,9 @@ static uint64_t number_in(const char *end, const char *word)
     return 0;
   const char *text = end + strlen(word);
   size_t digits = strspn(text, "0123456789");
-  return digits > MOST_DIGITS || text[digits] != '\0' || text[0] == '0' ? 0
-                                                                        : strtoull(text, NULL, 10);
+  return digits > MOST_DIGITS || text[digits] != '\0' || text[0] == '0'
+           ? 0
+           : strtoull(text, nullptr, 10);
 }
 
 static int by_number(const void *left, const void *right)
@@ -113,7 +114,7 @@ static void note_file(struct recovery *r, const char *end)
 static int find_files(struct recovery *r, struct error *e)
 {
   const struct platform *p = &r->node->platform;
-  struct bytes names = {0};
+  struct bytes names = {};
   int result = p->vtable->list(p->ctx, bytes_slice(&r->node->id), &names, e);
   if (result == 0) {
     free(r->segments);
@@ -121,7 +122,7 @@ static int find_files(struct recovery *r, struct error *e)
     r->segments =
       calloc(names.length / 2 + 1, sizeof *r->segments); /* a name has 2 bytes or more */
   }
-  if (result == 0 && r->segments == NULL) {
+  if (result == 0 && r->segments == nullptr) {
     result = error_set(e, "out of memory");
   } else if (result == 0) {
     for (size_t at = 0; at < names.length; at += strlen(names.data + at) + 1)
@@ -166,7 +167,7 @@ static int keep_tail(struct recovery *r, struct error *e)
   if (bytes == 0)
     return 0;
   struct file *f = recovery_file(r->node, r->name, numbered(end, "cut", r->last_cut + 1), e);
-  if (f == NULL ||
+  if (f == nullptr ||
       end_file(r, end, f, copy_range(log->file, log->bytes, log->bytes + bytes, f, e), e) != 0)
     return -1;
   r->found->unsaved_bytes = 0;
@@ -186,7 +187,7 @@ static void report_conversion(struct recovery *r, int version)
 static int rewrite(struct recovery *r, struct error *e)
 {
   struct file *f = recovery_file(r->node, r->name, "+new", e);
-  if (f == NULL)
+  if (f == nullptr)
     return -1;
   r->has_new = 0;
   if (rewrite_now(r->wal, f) == 0)
@@ -238,7 +239,7 @@ static int check_no_segments(struct recovery *r, struct error *e)
 {
   for (size_t i = 0; i < r->segment_count; i++) {
     struct file *f = open_segment(r, r->segments[i], e);
-    if (f == NULL)
+    if (f == nullptr)
       return -1;
     const uint64_t length = f->vtable->length(f);
     f->vtable->close(f);
@@ -255,7 +256,7 @@ static int create(struct recovery *r, struct file *f, struct file *mark, struct 
 {
   r->has_new = 0;
   if (wal_file_create(&r->wal->current, f, e) == 0 &&
-      (mark != NULL ? import_segments(r, mark, e) : check_no_segments(r, e)) == 0 &&
+      (mark != nullptr ? import_segments(r, mark, e) : check_no_segments(r, e)) == 0 &&
       wal_publish(r->wal, e) == 0)
     return 0;
   (void)remove_file(r, "+new");
@@ -268,9 +269,9 @@ static int replace_mark(struct recovery *r, struct error *e)
 {
   struct file *mark = r->wal->current.file, *f = recovery_file(r->node, r->name, "+new", e);
   r->loaded.is_damaged = 0; /* segments cannot be salvaged */
-  if (f == NULL)
+  if (f == nullptr)
     return -1;
-  const int result = create(r, f, r->loaded.version == WAL_SEGMENTED ? mark : NULL, e);
+  const int result = create(r, f, r->loaded.version == WAL_SEGMENTED ? mark : nullptr, e);
   mark->vtable->close(mark);
   if (result == 0 && r->loaded.version != WAL_SEGMENTED && r->segment_count == 0)
     node_logf(
@@ -288,13 +289,13 @@ static int replace_mark(struct recovery *r, struct error *e)
 /* Adds advice on how to salvage the file to the error `e`, if the file can be salvaged. */
 static void advise(struct file *f, struct recovered *found, struct error *e)
 {
-  struct wal_salvage trial = {0};
-  if (wal_salvage(f, &trial, NULL) != 0)
+  struct wal_salvage trial = {};
+  if (wal_salvage(f, &trial, nullptr) != 0)
     return;
   found->damage_length = strlen(e->text);
   const char *path = f->path, *name = strrchr(path, '/') + 1;
   struct error advice;
-  struct bytes text = {0};
+  struct bytes text = {};
   error_set(&advice,
             "%s. Restore a backup. Or, to keep the %" PRIu64 " intact changes, lose any others, "
             "and set the damaged file aside",
@@ -340,12 +341,12 @@ static int salvage(struct recovery *r, struct file *damaged, struct error *e)
   int result = -1;
   (void)snprintf(r->end, sizeof r->end, "+salvage");
   r->has_new = 0;
-  if (f != NULL && wal_file_create(&r->wal->current, f, e) == 0 &&
+  if (f != nullptr && wal_file_create(&r->wal->current, f, e) == 0 &&
       wal_salvage(damaged, &s, e) == 0) {
     report_salvage(r, &s); /* warn before the rename, so that a kill cannot hide the warning */
     result = wal_publish(r->wal, e);
   }
-  if (f != NULL && result != 0)
+  if (f != nullptr && result != 0)
     (void)remove_file(r, "+new");
   damaged->vtable->close(damaged);
   return result;
@@ -357,12 +358,12 @@ static void set_damaged_aside(struct recovery *r)
   struct error e;
   const struct slice name = join(room, r->name, numbered(end, "damaged", r->last_damaged + 1));
   struct file *f = recovery_file(r->node, r->name, "+salvage", &e);
-  if (f != NULL && f->vtable->rename(f, name, &e) == 0 && f->vtable->flush(f, &e) == 0)
+  if (f != nullptr && f->vtable->rename(f, name, &e) == 0 && f->vtable->flush(f, &e) == 0)
     node_logf(r->node, "%.*s: the damaged file is kept as %s", (int)r->name.length, r->name.data,
               room);
   else
     node_logf(r->node, "%s", e.text);
-  if (f != NULL)
+  if (f != nullptr)
     f->vtable->close(f);
 }
 
@@ -373,7 +374,7 @@ static void clean_up(struct recovery *r)
 {
   char end[END_BYTES];
   int result = 0;
-  if (r->has_new || r->wal->current.file->path != NULL) /* +new may be beside a link's target */
+  if (r->has_new || r->wal->current.file->path != nullptr) /* +new may be beside a link's target */
     (void)remove_file(r, "+new");
   if (r->has_salvage)
     set_damaged_aside(r);
@@ -438,7 +439,7 @@ static int open_files(struct recovery *r, struct error *e)
     return -1;
   const char *first = first_file(r);
   struct file *f = recovery_file(r->node, r->name, first, e);
-  if (f == NULL)
+  if (f == nullptr)
     return -1;
   int result = find_files(r, &why); /* list again, now that our lock keeps other processes out */
   if (result == 0 && strcmp(first, first_file(r)) != 0)
@@ -448,11 +449,11 @@ static int open_files(struct recovery *r, struct error *e)
   else if (r->has_main)
     result = recover(r, f, &why);
   else
-    result = r->has_salvage ? salvage(r, f, &why) : create(r, f, NULL, &why);
+    result = r->has_salvage ? salvage(r, f, &why) : create(r, f, nullptr, &why);
   if (result == 0)
     return 0;
   error_set(e, "cannot use %.*s%s: %s", (int)r->name.length, r->name.data, r->end, why.text);
-  if (e != NULL && (r->loaded.is_damaged || r->loaded.version < 0) && f->path != NULL)
+  if (e != nullptr && (r->loaded.is_damaged || r->loaded.version < 0) && f->path != nullptr)
     advise(f, r->found, e);
   return -1;
 }
@@ -462,7 +463,7 @@ int recovery_open(struct node *n, struct wal *w, struct recovered *found, struct
   const struct platform_vtable *v = n->platform.vtable;
   struct recovery r = {.node = n, .name = w->name, .wal = w, .found = found};
   int result = -1;
-  if (v->open != NULL && v->list != NULL && v->remove != NULL)
+  if (v->open != nullptr && v->list != nullptr && v->remove != nullptr)
     result = open_files(&r, e);
   else
     error_set(e, "the platform has no disk: it needs open, list and remove");
@@ -477,7 +478,7 @@ int recovery_open(struct node *n, struct wal *w, struct recovered *found, struct
 void recovery_resume(struct node *n, struct wal *w, struct recovered *found)
 {
   struct recovery r = {.node = n, .name = w->name, .wal = w, .found = found};
-  if (find_files(&r, NULL) == 0)
+  if (find_files(&r, nullptr) == 0)
     (void)make_writable(&r);
   free(r.segments);
 }

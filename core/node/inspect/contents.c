@@ -11,13 +11,13 @@ int contents_replace(lua_State *L, int index)
   if (!lua_istable(L, index) && lua_type(L, index) != LUA_TUSERDATA)
     return 0;
   index = lua_absindex(L, index);
-  luaL_checkstack(L, SNAPSHOT_SLOTS + 1, NULL);
+  luaL_checkstack(L, SNAPSHOT_SLOTS + 1, nullptr);
   if (lua_istable(L, index) && luaL_getmetafield(L, index, "__tostring") != LUA_TNIL) {
     lua_pop(L, 1);
     return 0;
   }
   struct snapshot_context context;
-  struct snapshot copy = {0};
+  struct snapshot copy = {};
   struct bytes *text = &state_data(L)->text;
   lua_pushvalue(L, index);
   const int has_context = snapshot_context_init(&context, node_of(L), L) == 0;

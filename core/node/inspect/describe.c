@@ -37,7 +37,7 @@ static void describe_memory(struct description *d)
   const struct state_data *state = state_data(d->node->L);
   struct collection_size largest[MAX_COLLECTIONS + 1]; /* the last slot is scratch space */
   uint64_t count = 0, total_bytes = 0;
-  for (const struct collection *c = d->node->collections; c != NULL; c = c->next, count++) {
+  for (const struct collection *c = d->node->collections; c != nullptr; c = c->next, count++) {
     const struct collection_size size = c->size(c);
     total_bytes += size.memory_bytes;
     size_t at = count < MAX_COLLECTIONS ? (size_t)count : MAX_COLLECTIONS;
@@ -81,7 +81,7 @@ static int by_interest(const void *left, const void *right)
 
 static void say_type(struct description *d, const struct figure *type)
 {
-  say_count(d, type->count, NULL);
+  say_count(d, type->count, nullptr);
   if (type->errors > 0) {
     say(d, ", ");
     say_count(d, type->errors, "error");
@@ -98,9 +98,9 @@ static void say_figures(struct description *d, const struct figures *f, size_t m
                         int (*order)(const void *, const void *),
                         void (*say_figure)(struct description *, const struct figure *))
 {
-  const struct figure *all[FIGURES_MAX + 1] = {0};
+  const struct figure *all[FIGURES_MAX + 1] = {};
   size_t count = 0;
-  for (const struct figure *one = f->first; one != NULL; one = one->next)
+  for (const struct figure *one = f->first; one != nullptr; one = one->next)
     all[count++] = one;
   qsort(all, count, sizeof(const struct figure *), order);
   for (size_t i = 0; i < count && i < max; i++) {
@@ -119,7 +119,7 @@ static void say_if_any(struct description *d, const char *heading, uint64_t coun
   if (count == 0)
     return;
   say(d, "%s: ", heading);
-  say_count(d, count, NULL);
+  say_count(d, count, nullptr);
   say(d, "\n");
 }
 
@@ -127,12 +127,12 @@ static void describe_figures(struct description *d)
 {
   const struct node *n = d->node;
   uint64_t received = 0;
-  for (const struct figure *type = n->received.first; type != NULL; type = type->next)
+  for (const struct figure *type = n->received.first; type != nullptr; type = type->next)
     received += type->count;
   say(d, "messages: ");
-  say_count(d, n->sent_count, NULL);
+  say_count(d, n->sent_count, nullptr);
   say(d, " sent, ");
-  say_count(d, received, NULL);
+  say_count(d, received, nullptr);
   say(d, " received\n");
   say_figures(d, &n->received, MAX_TYPES, by_interest, say_type);
   say_if_any(d, "lines that were not messages", n->bad_lines);
@@ -144,7 +144,7 @@ static void describe_figures(struct description *d)
 int describe(struct node *n, lua_State *running, int64_t now_us, struct bytes *to)
 {
   struct description d = {.node = n, .now_us = now_us, .to = to};
-  if (running != NULL)
+  if (running != nullptr)
     describe_running(&d, running);
   describe_waits(&d);
   describe_memory(&d);

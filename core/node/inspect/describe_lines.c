@@ -27,7 +27,7 @@ void say_count(struct description *d, uint64_t count, const char *noun)
   say(d, "%d", (int)(count / unit));
   for (unit /= 1000; unit > 0; unit /= 1000)
     say(d, ",%03d", (int)(count / unit % 1000));
-  if (noun != NULL)
+  if (noun != nullptr)
     say(d, " %s%s", noun, count == 1 ? "" : "s");
 }
 
@@ -38,7 +38,7 @@ void say_bytes(struct description *d, uint64_t bytes)
     return;
   }
   const uint64_t unit = bytes < 1000000 ? 1000 : 1000000;
-  say_count(d, bytes / unit, NULL);
+  say_count(d, bytes / unit, nullptr);
   say(d, ".%d %s", (int)(bytes % unit * 10 / unit), unit == 1000 ? "kB" : "MB");
 }
 
@@ -76,12 +76,12 @@ static struct group *find_group(struct groups *g, struct slice text)
 {
   const uint64_t hash = hash_bytes(text.data, text.length, 0);
   struct group *group = map_get(&g->by_hash, hash);
-  if (group != NULL)
+  if (group != nullptr)
     return group;
   group = malloc(sizeof *group + text.length);
-  if (group == NULL || map_set(&g->by_hash, hash, group) != 0) {
+  if (group == nullptr || map_set(&g->by_hash, hash, group) != 0) {
     free(group);
-    return NULL;
+    return nullptr;
   }
   *group = (struct group){.next = g->first, .time_us = INT64_MAX, .length = text.length};
   memcpy(group->text, text.data, text.length);
@@ -96,7 +96,7 @@ void groups_add(struct groups *g, struct description *d, size_t start, int64_t t
     return;
   struct group *group = find_group(g, (struct slice){d->to->data + start, d->to->length - start});
   d->to->length = start;
-  if (group == NULL) {
+  if (group == nullptr) {
     d->result = -1;
     return;
   }
@@ -118,7 +118,7 @@ static int is_before(const struct group *a, const struct group *b)
 static struct group *take_earliest(struct groups *g)
 {
   struct group **earliest = &g->first;
-  for (struct group **link = &g->first; *link != NULL; link = &(*link)->next)
+  for (struct group **link = &g->first; *link != nullptr; link = &(*link)->next)
     if (is_before(*link, *earliest))
       earliest = link;
   struct group *group = *earliest;
@@ -129,7 +129,7 @@ static struct group *take_earliest(struct groups *g)
 void groups_say(struct groups *g, struct description *d, int max,
                 void (*say_group)(struct description *d, const struct group *group))
 {
-  for (int i = 0; i < max && g->first != NULL; i++) {
+  for (int i = 0; i < max && g->first != nullptr; i++) {
     struct group *group = take_earliest(g);
     say_group(d, group);
     g->members -= group->count;
@@ -137,10 +137,10 @@ void groups_say(struct groups *g, struct description *d, int max,
   }
   if (g->members > 0) {
     say(d, "  and ");
-    say_count(d, g->members, NULL);
+    say_count(d, g->members, nullptr);
     say(d, " more\n");
   }
-  while (g->first != NULL) {
+  while (g->first != nullptr) {
     struct group *group = g->first;
     g->first = group->next;
     free(group);

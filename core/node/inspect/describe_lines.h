@@ -12,7 +12,7 @@ struct description {
   int result; /* -1 after out of memory */
 };
 
-__attribute__((format(printf, 2, 3))) void say(struct description *d, const char *format, ...);
+[[gnu::format(printf, 2, 3)]] void say(struct description *d, const char *format, ...);
 
 /* Appends a count such as 1,200, and a noun with an "s" unless the count is 1. The noun may be
  * NULL. */

@@ -20,7 +20,7 @@ static void say_top_and_pop(struct description *d, lua_State *co)
 static void push_slot(lua_State *co, int level, int slot)
 {
   lua_Debug frame;
-  if (!lua_getstack(co, level, &frame) || lua_getlocal(co, &frame, slot) == NULL)
+  if (!lua_getstack(co, level, &frame) || lua_getlocal(co, &frame, slot) == nullptr)
     lua_pushnil(co);
 }
 
@@ -40,7 +40,7 @@ static void say_message(struct description *d, const struct task *t)
 
 static void say_type(struct description *d, const struct task *t)
 {
-  if (t->figure != NULL) {
+  if (t->figure != nullptr) {
     say(d, " for ");
     say_quoted(d, (struct slice){t->figure->name, t->figure->length});
   }
@@ -70,14 +70,14 @@ static const char *name_of_wait(const struct task *t)
   if (waits_for_reply(t))
     return "rpc";
   const int is_named =
-    lua_getstack(t->co, 0, &frame) && lua_getinfo(t->co, "n", &frame) && frame.name != NULL;
+    lua_getstack(t->co, 0, &frame) && lua_getinfo(t->co, "n", &frame) && frame.name != nullptr;
   return is_named ? frame.name : "a call";
 }
 
 void describe_running(struct description *d, lua_State *running)
 {
   const struct task *t = d->node->current;
-  if (t == NULL) {
+  if (t == nullptr) {
     say(d, "running: the main part of the script\n");
   } else {
     say(d, "running: %s", t->kind == TASK_MESSAGE ? "a handler" : "a task");
@@ -87,7 +87,7 @@ void describe_running(struct description *d, lua_State *running)
     say(d, " ago\n");
     say_message(d, t);
   }
-  lua_State *outer = t != NULL ? t->co : d->node->L;
+  lua_State *outer = t != nullptr ? t->co : d->node->L;
   if (running != outer) /* a coroutine that the script has created */
     d->result |= stacks_calls(running, "    ", d->to);
   d->result |= stacks_calls(outer, "    ", d->to);
@@ -126,7 +126,7 @@ static void add_timer(void *ctx, struct timer_view timer)
   say(w->d, "at %s:%d", timer.file, timer.line);
   if (timer.period_us > 0)
     say(w->d, ", every %g s", (double)timer.period_us / 1e6);
-  groups_add(&w->timers, w->d, start, timer.due_us, NULL);
+  groups_add(&w->timers, w->d, start, timer.due_us, nullptr);
 }
 
 /* Appends a group of waiting tasks. The first line of the group's text says which call they wait
@@ -135,7 +135,7 @@ static void say_tasks(struct description *d, const struct group *group)
 {
   const char *end = group->text + group->length, *stack = memchr(group->text, '\n', group->length);
   say(d, "  ");
-  say_count(d, group->count, NULL);
+  say_count(d, group->count, nullptr);
   d->result |= bytes_append(d->to, group->text, (size_t)(stack - group->text));
   say(d, group->count > 1 ? ", the oldest begun " : ", begun ");
   say_seconds(d, d->now_us - group->time_us);
@@ -147,7 +147,7 @@ static void say_tasks(struct description *d, const struct group *group)
 static void say_due(struct description *d, const struct group *group, const char *what)
 {
   say(d, "  ");
-  say_count(d, group->count, NULL);
+  say_count(d, group->count, nullptr);
   say(d, " ");
   d->result |= bytes_append(d->to, group->text, group->length);
   say(d, ", %s%s in ", group->count > 1 ? "the first " : "", what);
@@ -168,7 +168,7 @@ static void say_timers(struct description *d, const struct group *group)
 static void say_heading(struct description *d, const char *heading, const struct groups *g)
 {
   say(d, "%s: ", heading);
-  say_count(d, g->members, NULL);
+  say_count(d, g->members, nullptr);
   say(d, "\n");
 }
 

@@ -33,7 +33,7 @@ struct figure *figures_search(struct figures *f, struct slice name);
 ALWAYS_INLINE struct figure *figures_find(struct figures *f, struct slice name)
 {
   struct figure *first = f->first;
-  if (first != NULL && slice_equal(name, (struct slice){first->name, first->length}))
+  if (first != nullptr && slice_equal(name, (struct slice){first->name, first->length}))
     return first;
   return figures_search(f, name);
 }

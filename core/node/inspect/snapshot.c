@@ -84,7 +84,7 @@ void snapshot_context_free(struct snapshot_context *c)
 
 int snapshot_has_no_data(const struct snapshot_context *c, lua_State *L)
 {
-  return lua_isfunction(L, -1) || map_get(&c->modules, address_of(L, -1)) != NULL;
+  return lua_isfunction(L, -1) || map_get(&c->modules, address_of(L, -1)) != nullptr;
 }
 
 /* Returns the class of a table. The table and its metatable must be at the top of the stack. */
@@ -102,8 +102,8 @@ static uintptr_t classify_userdata(lua_State *L, struct snapshot_context *contex
   const uintptr_t start = (uintptr_t)lua_touserdata(L, -2);
   uintptr_t class = (uintptr_t)map_get(&context->classes, address_of(L, -1));
   /* The simulator's own Lua state has no node. */
-  const struct collection *first = context->node != NULL ? context->node->collections : NULL;
-  for (const struct collection *c = first; c != NULL && class == 0; c = c->next) {
+  const struct collection *first = context->node != nullptr ? context->node->collections : nullptr;
+  for (const struct collection *c = first; c != nullptr && class == 0; c = c->next) {
     context->work++;
     if ((uintptr_t)c - start < lua_rawlen(L, -2)) {
       class = CLASS_COLLECTION + ((uintptr_t)c - start);
@@ -210,7 +210,7 @@ static void add_item(void *ctx, struct collection_item item)
 {
   struct copier *c = ctx;
   struct snapshot_entry e = {.key = {.bits = item.number}, .span = 1};
-  if (item.key.data != NULL)
+  if (item.key.data != nullptr)
     e.key = text_atom(c, SNAPSHOT_STRING, item.key);
   e.value = text_atom(c, SNAPSHOT_WORDS, item.text);
   add_entry(c, &e);
@@ -219,7 +219,7 @@ static void add_item(void *ctx, struct collection_item item)
 static void copy_collection(struct copier *c, struct snapshot_entry *e, size_t offset)
 {
   const struct collection *items = (void *)((char *)lua_touserdata(c->L, -1) + offset);
-  if (items->link == NULL) /* the collection is closed */
+  if (items->link == nullptr) /* the collection is closed */
     return;
   const struct collection_size size = items->size(items);
   e->value.type = strcmp(size.kind, "set") == 0 ? SNAPSHOT_SET : SNAPSHOT_LOG;
@@ -308,7 +308,7 @@ static void copy_timer(struct copier *c, struct snapshot_entry *e)
 
 static int call_tostring(lua_State *L)
 {
-  (void)luaL_tolstring(L, 1, NULL);
+  (void)luaL_tolstring(L, 1, nullptr);
   return 1;
 }
 
@@ -389,7 +389,7 @@ int snapshot_take(struct snapshot *s, struct snapshot_context *c, lua_State *L)
   s->is_partial = 0;
   if (bytes_reserve(&s->texts, 1) != 0)
     return -1;
-  copy(&copier, (struct snapshot_atom){0}, 0);
+  copy(&copier, (struct snapshot_atom){}, 0);
   add_postponed_texts(&copier, top);
   return copier.result;
 }

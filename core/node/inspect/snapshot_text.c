@@ -39,7 +39,7 @@ static int digits_of(double number)
   char text[32];
   int digits = 14;
   for (; digits < 17; digits++)
-    if (snprintf(text, sizeof text, "%.*g", digits, number) > 0 && strtod(text, NULL) == number)
+    if (snprintf(text, sizeof text, "%.*g", digits, number) > 0 && strtod(text, nullptr) == number)
       break;
   return digits;
 }
@@ -172,7 +172,7 @@ static void put_value(struct printer *p, const struct snapshot_entry *e)
   }
   struct field *fields = malloc(e->span * sizeof *fields);
   size_t count = 0;
-  if (fields == NULL) {
+  if (fields == nullptr) {
     p->result = -1;
     return;
   }

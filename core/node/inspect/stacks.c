@@ -12,7 +12,7 @@ int stacks_value(lua_State *L, struct bytes *to)
 {
   struct snapshot_context context = {
     .node = node_of(L), .depth = MAX_DEPTH, .opens_protocols = 1, .is_thorough = 1};
-  struct snapshot copy = {0};
+  struct snapshot copy = {};
   const int is_printed = lua_checkstack(L, SLOTS) && snapshot_take(&copy, &context, L) == 0 &&
                          snapshot_print_root(&copy, MAX_BYTES, MAX_FIELDS, to) == 0;
   snapshot_free(&copy);
@@ -23,7 +23,7 @@ int stacks_value(lua_State *L, struct bytes *to)
 int stacks_call(const char *indent, const lua_Debug *frame, struct bytes *to)
 {
   return bytes_format(to, "%s%s:%d: in %s\n", indent, frame->short_src, frame->currentline,
-                      frame->name != NULL ? frame->name : "a function");
+                      frame->name != nullptr ? frame->name : "a function");
 }
 
 int stacks_calls(lua_State *co, const char *indent, struct bytes *to)

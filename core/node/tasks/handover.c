@@ -39,10 +39,10 @@ static void run_with_successors(struct waiter *self)
   struct task *t = (struct task *)self;
   struct node *n = t->node;
   for (size_t left = n->busy_count;; left--) {
-    n->successor = NULL;
+    n->successor = nullptr;
     run_alone(&t->waiter);
     t = n->successor;
-    if (t == NULL || left == 0)
+    if (t == nullptr || left == 0)
       return;
     if (is_share_used(n)) {
       n->has_cut_queue = 1;
@@ -60,7 +60,7 @@ static void postpone(struct task *t, void (*run)(struct waiter *self))
 
 static void run_or_postpone(struct task *t, void (*run)(struct waiter *self))
 {
-  if (t->node->postponed.first != NULL || is_share_used(t->node))
+  if (t->node->postponed.first != nullptr || is_share_used(t->node))
     postpone(t, run);
   else
     run(&t->waiter);
@@ -78,7 +78,7 @@ static void wake_with_successors(struct waiter *self)
 
 void handover_to_next(struct heap *queue, uint32_t waiting)
 {
-  if (queue->first == NULL)
+  if (queue->first == nullptr)
     return;
   struct task *t = release(queue, waiting);
   t->waiter.wake = wake_with_successors;
@@ -87,13 +87,13 @@ void handover_to_next(struct heap *queue, uint32_t waiting)
 
 void handover_to_all(struct heap *queue)
 {
-  while (queue->first != NULL)
+  while (queue->first != nullptr)
     release(queue, 1)->waiter.wake = wake_alone;
 }
 
 int handover_wait_for_postponed(struct task *t)
 {
-  if (t->node->postponed.first == NULL)
+  if (t->node->postponed.first == nullptr)
     return 0;
   postpone(t, run_alone);
   return 1;
@@ -101,11 +101,11 @@ int handover_wait_for_postponed(struct task *t)
 
 void handover_end_turn(struct node *n)
 {
-  while (n->postponed.first != NULL && !is_share_used(n)) {
+  while (n->postponed.first != nullptr && !is_share_used(n)) {
     struct waiter *w = (struct waiter *)heap_pop(&n->postponed);
     w->wake(w);
   }
-  n->is_behind = n->has_cut_queue || n->postponed.first != NULL;
+  n->is_behind = n->has_cut_queue || n->postponed.first != nullptr;
   n->has_cut_queue = 0;
   n->share_end_us = 0;
 }

@@ -77,7 +77,7 @@ static void apply(lua_State *L, struct request r)
   else if (r.mask != 0)
     lua_sethook(co, pass_all_but_counts, r.mask | LUA_MASKCOUNT, STEP);
   else if (is_hosts(L, lua_gettop(L)))
-    lua_sethook(co, NULL, 0, 0);
+    lua_sethook(co, nullptr, 0, 0);
   else
     watchdog_count(co); /* restores the hook that the coroutine was created with */
 }
@@ -93,7 +93,7 @@ static int set_hook(lua_State *L)
     luaL_checktype(L, r.function, LUA_TFUNCTION);
     r.count = (int)luaL_optinteger(L, r.function + 2, 0);
     for (int i = 0; letters[i] != '\0'; i++)
-      r.mask |= (strchr(events, letters[i]) != NULL) << i;
+      r.mask |= (strchr(events, letters[i]) != nullptr) << i;
   }
   lua_settop(L, r.function);
   if (is_named)
@@ -138,7 +138,8 @@ static int get_hook(lua_State *L)
 
 void hooks_open(lua_State *L)
 {
-  static const luaL_Reg functions[] = {{"gethook", get_hook}, {"sethook", set_hook}, {NULL, NULL}};
+  static const luaL_Reg functions[] = {
+    {"gethook", get_hook}, {"sethook", set_hook}, {nullptr, nullptr}};
   luaL_getsubtable(L, LUA_REGISTRYINDEX, FUNCTIONS);
   lua_pushliteral(L, "k");
   lua_setfield(L, -2, "__mode");

@@ -36,7 +36,7 @@ static int running(lua_State *L)
 {
   int count = wrap_call_original(L); // coroutine is_main
   struct task *t = find(L, -2);
-  if (t != NULL)
+  if (t != nullptr)
     t->is_known = 1;
   return count;
 }
@@ -44,7 +44,7 @@ static int running(lua_State *L)
 static int resume_or_close(lua_State *L)
 {
   lua_State *co = lua_tothread(L, 1);
-  if (co != NULL && lua_status(co) == LUA_YIELD && find(L, 1) != NULL)
+  if (co != nullptr && lua_status(co) == LUA_YIELD && find(L, 1) != nullptr)
     return luaL_error(L,
                       "the coroutine of a handler is the host's: nobody else resumes or closes it");
   return wrap_call_original(L);
@@ -56,11 +56,11 @@ static int make_counted(lua_State *L)
 {
   int count = wrap_call_original(L);
   lua_State *co = lua_tothread(L, -1);
-  if (co == NULL && lua_getupvalue(L, -1, 1) != NULL) { /* wrap returns a closure */
+  if (co == nullptr && lua_getupvalue(L, -1, 1) != nullptr) { /* wrap returns a closure */
     co = lua_tothread(L, -1);
     lua_pop(L, 1);
   }
-  if (co != NULL)
+  if (co != nullptr)
     watchdog_count(co);
   return count;
 }
@@ -68,7 +68,7 @@ static int make_counted(lua_State *L)
 static int yield(lua_State *L)
 {
   const struct task *t = node_of(L)->current;
-  if (t != NULL && t->co == L)
+  if (t != nullptr && t->co == L)
     return luaL_error(L, "a handler may not call coroutine.yield itself; node.sleep and node.rpc "
                          "yield for it");
   return wrap_call_original(L);
@@ -102,14 +102,14 @@ static int make(lua_State *L)
 
 struct task *task_new(struct node *n, enum task_kind kind, lua_CFunction function)
 {
-  if (n->idle == NULL) {
+  if (n->idle == nullptr) {
     lua_pushcfunction(n->L, make);
     if (lua_pcall(n->L, 0, 0, 0) != LUA_OK)
       lua_pop(n->L, 1);
   }
   struct task *t = n->idle;
-  if (t == NULL)
-    return NULL;
+  if (t == nullptr)
+    return nullptr;
   n->idle = t->next;
   n->idle_count--;
   n->busy_count++;
@@ -117,7 +117,7 @@ struct task *task_new(struct node *n, enum task_kind kind, lua_CFunction functio
   t->kind = kind;
   t->lacked_memory = t->is_retried = t->has_heir = t->may_add_data = 0;
   t->request_left_us = kind == TASK_MESSAGE ? LONG_JOB_US : 0;
-  t->figure = NULL;
+  t->figure = nullptr;
   t->spawned_at = 0;
   t->gate_stamp = 0;
   t->began_us = n->now_us;
@@ -169,10 +169,10 @@ int task_run(struct task *t, int arguments, struct error *e)
   int status = lua_resume(t->co, n->L, arguments, &results);
   OBSERVER_NOTE(n, NODE_TASK_STOPS, .task = t);
   const char *run_away = watchdog_end();
-  n->current = NULL;
+  n->current = nullptr;
   if (n->gate.is_used)
     gate_end_step(&n->gate);
-  if (run_away != NULL) {
+  if (run_away != nullptr) {
     error_set(&n->run_away, "%s", run_away);
     n->limits_reached++;
     t->is_known = 1; /* so that it is not reused: it has lost the script's hook */
@@ -267,7 +267,7 @@ static void note_spawner(struct task *t, lua_State *L)
 /* Only the first task that a request spawns counts as that request. A thousand tasks are a job. */
 static void inherit(struct task *t, struct task *parent)
 {
-  if (parent == NULL || parent->has_heir)
+  if (parent == nullptr || parent->has_heir)
     return;
   parent->has_heir = 1;
   t->request_left_us = parent->request_left_us;
@@ -276,7 +276,7 @@ static void inherit(struct task *t, struct task *parent)
 struct task *task_spawn(lua_State *L)
 {
   struct task *t = task_new(node_of(L), TASK_OTHER, task_call);
-  if (t != NULL && lua_checkstack(t->co, lua_gettop(L))) {
+  if (t != nullptr && lua_checkstack(t->co, lua_gettop(L))) {
     lua_xmove(L, t->co, lua_gettop(L));
     note_spawner(t, L);
     task_note_effect(t->node);
@@ -284,22 +284,22 @@ struct task *task_spawn(lua_State *L)
     OBSERVER_NOTE(t->node, NODE_TASK_FOLLOWS, .task = t);
     return t;
   }
-  if (t != NULL)
+  if (t != nullptr)
     end(t, 0);
   luaL_error(L, "node.spawn: out of memory");
-  return NULL;
+  return nullptr;
 }
 
 struct task *task_that_may_wait(lua_State *L, const char *what)
 {
   struct node *n = node_of(L);
-  struct task *t = n == NULL ? NULL : n->current;
-  if (t == NULL)
+  struct task *t = n == nullptr ? nullptr : n->current;
+  if (t == nullptr)
     luaL_error(L,
                "%s waits, so it must be called in a handler, a timer's function or "
                "node.spawn, not in the script's main part",
                what);
-  else if (watchdog_error() != NULL) { /* a wait in a __close would give it a new slice */
+  else if (watchdog_error() != nullptr) { /* a wait in a __close would give it a new slice */
     lua_pushstring(L, watchdog_error());
     lua_error(L);
   } else if (t->co != L)
@@ -333,7 +333,7 @@ struct task *task_wake_first(struct heap *queue)
 
 void task_wake_all(struct heap *queue)
 {
-  while (queue->first != NULL)
+  while (queue->first != nullptr)
     (void)task_wake_first(queue);
 }
 
@@ -413,7 +413,7 @@ void task_start_time_outs(struct node *n, int64_t first_id)
     return;
   for (int64_t id = first_id; id < n->next_msg_id; id++) {
     struct task *t = map_get(&n->rpcs, (uint64_t)id);
-    if (t == NULL || t->gate_ticket != 0)
+    if (t == nullptr || t->gate_ticket != 0)
       continue;
     const int64_t deadline_us = t->waiter.item.deadline_us + delay_us;
     heap_remove(&n->waiting, &t->waiter.item);
@@ -424,8 +424,8 @@ void task_start_time_outs(struct node *n, int64_t first_id)
 void task_fail_requests(struct node *n)
 {
   struct heap old = n->waiting;
-  n->waiting.first = NULL;
-  while (old.first != NULL) {
+  n->waiting.first = nullptr;
+  while (old.first != nullptr) {
     struct waiter *w = (struct waiter *)heap_pop(&old);
     heap_insert(&n->waiting, &w->item, w->wake == time_out ? n->now_us : w->item.deadline_us);
   }

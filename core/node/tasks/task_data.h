@@ -44,7 +44,7 @@ struct task {
  * task is never refused afterwards: see intake.h. */
 static inline void task_note_effect(struct node *n)
 {
-  if (n != NULL && n->current != NULL)
+  if (n != nullptr && n->current != nullptr)
     n->current->may_add_data = 1;
 }
 
@@ -52,7 +52,7 @@ static inline void task_note_effect(struct node *n)
 static inline int task_serves_client(const struct node *n)
 {
   const struct task *t = n->current;
-  return t != NULL && t->kind == TASK_MESSAGE && !node_has_id(n, t->src);
+  return t != nullptr && t->kind == TASK_MESSAGE && !node_has_id(n, t->src);
 }
 
 #endif

@@ -22,9 +22,9 @@ static const char withheld[] = "the script's error is not a string; see the node
 static const char *place_of_shortage(const struct task *t, struct error *room)
 {
   const char *line = watchdog_shortage();
-  if (line == NULL || line[0] != '\0' || t == NULL)
-    return line == NULL ? "" : line;
-  if (t->figure != NULL)
+  if (line == nullptr || line[0] != '\0' || t == nullptr)
+    return line == nullptr ? "" : line;
+  if (t->figure != nullptr)
     error_set(room, "the handler of \"%.60s\": ", t->figure->name);
   else if (t->spawned_at > 0)
     error_set(room, "the task from %s:%d: ", t->spawned_in, t->spawned_at);
@@ -55,7 +55,7 @@ static void report_incomplete(struct node *n)
 
 void task_note_failure(struct node *n)
 {
-  if (watchdog_shortage() != NULL)
+  if (watchdog_shortage() != nullptr)
     report_incomplete(n);
 }
 
@@ -81,7 +81,7 @@ int task_is_answer(lua_State *L, int index)
 static void monitor_error(const struct node *n, const char *text)
 {
   const struct platform *p = &n->platform;
-  if (p->vtable->monitor == NULL)
+  if (p->vtable->monitor == nullptr)
     return;
   struct error start;
   error_set(&start, "%s", text);
@@ -97,7 +97,7 @@ static void note_raised_answer(lua_State *L)
 {
   struct node *n = node_of(L);
   lua_Debug frame;
-  n->raised_in = NULL;
+  n->raised_in = nullptr;
   if (frames_find_script(L, 0, &frame)) {
     n->raised_in = n->current;
     (void)snprintf(n->raised_at, sizeof n->raised_at, "%s:%d", frame.short_src, frame.currentline);
@@ -124,7 +124,7 @@ static int find_handler(lua_State *L, const struct task *t, lua_Debug *handler)
 {
   const int top = lua_gettop(L);
   int is_found = 0;
-  if (t == NULL || t->kind != TASK_MESSAGE || t->figure == NULL)
+  if (t == nullptr || t->kind != TASK_MESSAGE || t->figure == nullptr)
     return 0;
   lua_rawgeti(L, LUA_REGISTRYINDEX, t->node->handlers);     // handlers
   for (lua_pushnil(L); lua_next(L, -2) != 0; lua_pop(L, 1)) // handlers type function
@@ -158,9 +158,9 @@ static void log_traceback(lua_State *L, const char *error, const char *traceback
 {
   struct node *n = node_of(L);
   struct error origin = {""}, excerpt = {""};
-  struct bytes all = {0};
+  struct bytes all = {};
   lua_Debug call;
-  if (n->current != NULL && n->current->spawned_at > 0)
+  if (n->current != nullptr && n->current->spawned_at > 0)
     error_set(&origin, "\n\t> The task was spawned at %s:%d", n->current->spawned_in,
               n->current->spawned_at);
   const int has_call = excerpt_find_call(L, error, &call);
@@ -232,7 +232,7 @@ int64_t task_error(lua_State *L, int status, struct slice *text)
   }
   /* `require` and other functions pass a memory error on as an ordinary error, and a __close
    * handler may replace the error. */
-  const int is_cut_short = status == LUA_ERRMEM || (is_crash && place != NULL) ||
+  const int is_cut_short = status == LUA_ERRMEM || (is_crash && place != nullptr) ||
                            watchdog_is_shortage_uncaught() || n->current->lacked_memory;
   if (is_cut_short && status != LUA_OK && !n->current->is_retried)
     report_incomplete(n);

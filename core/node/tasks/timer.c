@@ -28,19 +28,19 @@ static void fire(struct waiter *self)
 {
   struct timer *t = (struct timer *)self;
   struct node *n = t->node;
-  struct task *task = NULL;
+  struct task *task = nullptr;
   struct error e;
-  if (task_check_limit(n, 1, &e) == 0 && (task = task_new(n, TASK_OTHER, task_call)) == NULL)
+  if (task_check_limit(n, 1, &e) == 0 && (task = task_new(n, TASK_OTHER, task_call)) == nullptr)
     error_set(&e, "out of memory");
-  if (task == NULL && !t->has_failed)
+  if (task == nullptr && !t->has_failed)
     node_logf(n, "a timer's function is called later: %s", e.text);
-  t->has_failed = task == NULL;
-  if (task != NULL) {
+  t->has_failed = task == nullptr;
+  if (task != nullptr) {
     lua_rawgetp(task->co, LUA_REGISTRYINDEX, t); // task_call timer
     lua_getiuservalue(task->co, -1, 1);
     lua_replace(task->co, -2); // task_call function
   }
-  if (t->period_us == 0 && task == NULL) { /* scripts rely on the call to clear their flags */
+  if (t->period_us == 0 && task == nullptr) { /* scripts rely on the call to clear their flags */
     heap_insert(&n->waiting, &self->item, n->now_us + RETRY_US);
   } else if (t->period_us == 0) {
     release(n->L, t);
@@ -49,7 +49,7 @@ static void fire(struct waiter *self)
     heap_insert(&n->waiting, &self->item,
                 next_us > n->now_us ? next_us : n->now_us + next_period(t));
   }
-  if (task != NULL) {
+  if (task != nullptr) {
     OBSERVER_NOTE(n, NODE_TIMER_FIRES, .task = task, .timer = t);
     task_resume(task, 1);
   }
@@ -95,8 +95,9 @@ void timer_each(struct node *n, void (*fn)(void *ctx, struct timer_view timer), 
   if (n->timer_count == 0)
     return;
   for (lua_pushnil(L); lua_next(L, LUA_REGISTRYINDEX) != 0; lua_pop(L, 1)) { // address timer
-    const struct timer *t = lua_islightuserdata(L, -2) ? luaL_testudata(L, -1, TIMER_TYPE) : NULL;
-    if (t == NULL)
+    const struct timer *t =
+      lua_islightuserdata(L, -2) ? luaL_testudata(L, -1, TIMER_TYPE) : nullptr;
+    if (t == nullptr)
       continue;
     lua_Debug function;
     lua_getiuservalue(L, -1, 1);

@@ -26,7 +26,7 @@ enum timer_state { TIMER_NONE, TIMER_PENDING, TIMER_FIRED, TIMER_CANCELLED };
 static inline enum timer_state timer_state(lua_State *L, int index)
 {
   const struct timer *t = luaL_testudata(L, index, TIMER_TYPE);
-  if (t == NULL)
+  if (t == nullptr)
     return TIMER_NONE;
   if (t->waiter.item.sequence != 0)
     return TIMER_PENDING;

@@ -43,13 +43,13 @@ static int find(void *handle, const char *name, void *function)
 {
   void *address = dlsym(handle, name);
   memcpy(function, (const void *)&address, sizeof address);
-  return address != NULL;
+  return address != nullptr;
 }
 
 static void load_signals(void *handle)
 {
   int *persists = dlsym(handle, "rl_persistent_signal_handlers");
-  signals.is_loaded = persists != NULL && find(handle, "rl_check_signals", &signals.check) &&
+  signals.is_loaded = persists != nullptr && find(handle, "rl_check_signals", &signals.check) &&
                       find(handle, "rl_cleanup_after_signal", &signals.leave_terminal) &&
                       find(handle, "rl_reset_after_signal", &signals.enter_terminal) &&
                       find(handle, "rl_reset_screen_size", &signals.reset_screen_size) &&
@@ -78,7 +78,7 @@ static void catch_stop(void)
 {
   struct sigaction action = {.sa_handler = note_stop};
   (void)sigemptyset(&action.sa_mask);
-  (void)sigaction(SIGTSTP, &action, NULL);
+  (void)sigaction(SIGTSTP, &action, nullptr);
 }
 
 static void handle_signals(void)
@@ -100,14 +100,14 @@ static void handle_signals(void)
 static int load(const char *name)
 {
   void *handle = dlopen(name, RTLD_NOW);
-  if (handle == NULL || !find(handle, "rl_callback_handler_install", &library.install) ||
+  if (handle == nullptr || !find(handle, "rl_callback_handler_install", &library.install) ||
       !find(handle, "rl_callback_read_char", &library.read_char) ||
       !find(handle, "rl_callback_handler_remove", &library.remove) ||
       !find(handle, "add_history", &library.add_history))
     return 0;
   /* Turns off the completion of file names. */
   int *inhibits_completion = dlsym(handle, "rl_inhibit_completion");
-  if (inhibits_completion != NULL)
+  if (inhibits_completion != nullptr)
     *inhibits_completion = 1;
   load_signals(handle);
   (void)setlocale(LC_CTYPE, "");
@@ -125,7 +125,7 @@ static void take(char *line)
 static int read_line(lua_State *L)
 {
   struct pollfd input = {.fd = STDIN_FILENO, .events = POLLIN};
-  typed = NULL;
+  typed = nullptr;
   is_done = 0;
   wait_for_foreground();
   library.install(luaL_checkstring(L, 1), take);
@@ -141,7 +141,7 @@ static int read_line(lua_State *L)
   }
   if (!is_done)
     library.remove();
-  if (typed != NULL && typed[0] != '\0')
+  if (typed != nullptr && typed[0] != '\0')
     library.add_history(typed);
   lua_pushstring(L, typed);
   free(typed);
@@ -163,7 +163,7 @@ static int open_editor(lua_State *L)
 
 int bind_editor(lua_State *L)
 {
-  static const luaL_Reg functions[] = {{"open", open_editor}, {NULL, NULL}};
+  static const luaL_Reg functions[] = {{"open", open_editor}, {nullptr, nullptr}};
   luaL_newlib(L, functions);
   return 1;
 }

@@ -47,7 +47,7 @@ static lua_Integer line_at(struct reader *r, const char *at)
     r->line = 1;
   }
   const char *newline;
-  while ((newline = memchr(r->counted, '\n', (size_t)(at - r->counted))) != NULL) {
+  while ((newline = memchr(r->counted, '\n', (size_t)(at - r->counted))) != nullptr) {
     r->counted = newline + 1;
     r->line++;
   }
@@ -174,10 +174,10 @@ static void push_list(struct reader *r, int depth)
 static int compare_items(const void *first, const void *second)
 {
   const struct item *a = first, *b = second;
-  if (a->text != NULL && b->text != NULL)
+  if (a->text != nullptr && b->text != nullptr)
     return strcmp(a->text, b->text);
-  if (a->text != NULL || b->text != NULL)
-    return a->text != NULL ? 1 : -1;
+  if (a->text != nullptr || b->text != nullptr)
+    return a->text != nullptr ? 1 : -1;
   return (a->number > b->number) - (a->number < b->number);
 }
 
@@ -206,7 +206,7 @@ static void push_set(struct reader *r, int depth)
   push_list(r, depth);
   const int list = lua_gettop(L), count = (int)lua_rawlen(L, list);
   lua_newtable(L);
-  struct item *items = lua_newuserdatauv(L, (size_t)count * sizeof *items, 0);
+  struct item *items = state_push_array(L, (size_t)count, sizeof *items);
   for (int i = 0; i < count; i++)
     items[i] = item_of(r, open, list, i + 1);
   qsort(items, (size_t)count, sizeof *items, compare_items);
@@ -259,8 +259,8 @@ static void push_unescaped(lua_State *L, struct slice content)
   luaL_Buffer buffer;
   luaL_buffinit(L, &buffer);
   for (size_t i = 0; i < content.length; i++) {
-    const char *letter = content.data[i] == '\\' ? strchr(letters, content.data[++i]) : NULL;
-    luaL_addchar(&buffer, letter != NULL ? meanings[letter - letters] : content.data[i]);
+    const char *letter = content.data[i] == '\\' ? strchr(letters, content.data[++i]) : nullptr;
+    luaL_addchar(&buffer, letter != nullptr ? meanings[letter - letters] : content.data[i]);
   }
   luaL_pushresult(&buffer);
 }
@@ -353,7 +353,7 @@ static void push_word(struct reader *r)
   else if (is_digit(word.data[first == '+' || first == '-']))
     push_number(r, word);
   else if (slice_equal(word, slice_of("nil")))
-    lua_pushlightuserdata(r->L, NULL);
+    lua_pushlightuserdata(r->L, nullptr);
   else if (slice_equal(word, slice_of("true")) || slice_equal(word, slice_of("false")))
     lua_pushboolean(r->L, first == 't');
   else
@@ -408,7 +408,7 @@ static int each(lua_State *L)
   luaL_checktype(L, TAKE, LUA_TFUNCTION);
   luaL_checktype(L, REFUSE, LUA_TFUNCTION);
   luaL_checktype(L, SETS, LUA_TTABLE);
-  luaL_checkstack(L, (MAX_DEPTH + 2) * SLOTS, NULL);
+  luaL_checkstack(L, (MAX_DEPTH + 2) * SLOTS, nullptr);
   struct reader r = {.L = L, .text = text, .at = text, .counted = text, .line = 1};
   if (strlen(text) < length)
     refuse(&r, place(text + strlen(text)), "expected a text, got a NUL byte");
@@ -425,7 +425,7 @@ static int each(lua_State *L)
 
 int bind_edn(lua_State *L)
 {
-  static const luaL_Reg functions[] = {{"each", each}, {NULL, NULL}};
+  static const luaL_Reg functions[] = {{"each", each}, {nullptr, nullptr}};
   luaL_newlib(L, functions);
   return 1;
 }

@@ -19,10 +19,8 @@ struct graph {
 /* Pushes a zeroed array, and returns it. Raises. */
 static void *push_array(lua_State *L, size_t count, size_t item_bytes)
 {
-  luaL_checkstack(L, LUA_MINSTACK, NULL);
-  if (count > SIZE_MAX / item_bytes)
-    luaL_error(L, "the graph is too large");
-  return memset(lua_newuserdatauv(L, count * item_bytes, 0), 0, count * item_bytes);
+  luaL_checkstack(L, LUA_MINSTACK, nullptr);
+  return memset(state_push_array(L, count, item_bytes), 0, count * item_bytes);
 }
 
 static size_t degree_of(const struct graph *g, uint32_t node)
@@ -213,7 +211,7 @@ static uint64_t advance_front(struct search *s)
       found += count_bits(fresh.words[w]);
     }
     s->reached[node] = reached;
-    s->arriving[node] = (struct sources){{0}};
+    s->arriving[node] = (struct sources){{}};
     s->is_target[node] = 0;
     s->front[count] = node;
     s->fresh[count] = fresh;
@@ -386,7 +384,7 @@ int bind_graph_figures(lua_State *L)
                                        {"distances", distances},
                                        {"clustering", clustering},
                                        {"connectivity", connectivity},
-                                       {NULL, NULL}};
+                                       {nullptr, nullptr}};
   luaL_newlib(L, functions);
   return 1;
 }

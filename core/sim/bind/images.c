@@ -12,7 +12,7 @@
 static int check_file(lua_State *L, int argument)
 {
   const luaL_Stream *stream = luaL_checkudata(L, argument, LUA_FILEHANDLE);
-  luaL_argcheck(L, stream->closef != NULL, argument, "the file is closed");
+  luaL_argcheck(L, stream->closef != nullptr, argument, "the file is closed");
   return fileno(stream->f);
 }
 
@@ -46,7 +46,7 @@ static int find(lua_State *L)
  * @return true, or nil and a message */
 static int keep(lua_State *L)
 {
-  return luaL_fileresult(L, images_keep(bind_check_slice(L, 1), check_file(L, 2)) == 0, NULL);
+  return luaL_fileresult(L, images_keep(bind_check_slice(L, 1), check_file(L, 2)) == 0, nullptr);
 }
 
 /*** Closes all files that were kept. */
@@ -88,9 +88,9 @@ static int hash(lua_State *L)
 
 int bind_images(lua_State *L)
 {
-  static const luaL_Reg functions[] = {{"find", find}, {"forget", forget}, {"hash", hash},
-                                       {"keep", keep}, {"path", path},     {"stamps", stamps},
-                                       {NULL, NULL}};
+  static const luaL_Reg functions[] = {{"find", find},    {"forget", forget}, {"hash", hash},
+                                       {"keep", keep},    {"path", path},     {"stamps", stamps},
+                                       {nullptr, nullptr}};
   luaL_newlib(L, functions);
   return 1;
 }

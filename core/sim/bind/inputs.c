@@ -42,7 +42,7 @@ static int push_paths(lua_State *L)
 
 static int list(lua_State *L, int only_changed)
 {
-  struct bytes paths = {0};
+  struct bytes paths = {};
   lua_pushcfunction(L, push_paths);
   lua_pushlightuserdata(L, &paths);
   const int is_pushed = inputs_list(&paths, only_changed) == 0 && lua_pcall(L, 1, 1, 0) == LUA_OK;
@@ -69,7 +69,7 @@ static int changed(lua_State *L)
  *   caused */
 static int cancel_on_change(lua_State *L)
 {
-  interrupt_when(lua_toboolean(L, 1) ? inputs_have_changed : NULL);
+  interrupt_when(lua_toboolean(L, 1) ? inputs_have_changed : nullptr);
   return 0;
 }
 
@@ -78,7 +78,7 @@ int bind_inputs(lua_State *L)
   static const luaL_Reg functions[] = {
     {"all", all},         {"begin", begin},   {"cancel_on_change", cancel_on_change},
     {"changed", changed}, {"ignore", ignore}, {"note", note},
-    {NULL, NULL}};
+    {nullptr, nullptr}};
   luaL_newlib(L, functions);
   return 1;
 }

@@ -20,7 +20,7 @@ static int shorten(lua_State *L)
   const struct journal_texts texts = {.events = bind_check_slice(L, 1),
                                       .start_us = luaL_checkinteger(L, 2),
                                       .drops = bind_check_slice(L, 3)};
-  struct bytes text = {0};
+  struct bytes text = {};
   const int64_t result = short_journal_write(&text, &texts);
   lua_pushcfunction(L, push_text); /* the call is protected, so that the text is always freed */
   lua_pushlightuserdata(L, &text);
@@ -36,7 +36,7 @@ static int shorten(lua_State *L)
 
 int bind_journal(lua_State *L)
 {
-  static const luaL_Reg functions[] = {{"shorten", shorten}, {NULL, NULL}};
+  static const luaL_Reg functions[] = {{"shorten", shorten}, {nullptr, nullptr}};
   luaL_newlib(L, functions);
   return 1;
 }

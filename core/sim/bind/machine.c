@@ -20,8 +20,8 @@
  * @tparam ?string value nil removes it */
 static int set_variable(lua_State *L)
 {
-  const char *name = luaL_checkstring(L, 1), *value = luaL_optstring(L, 2, NULL);
-  if ((value != NULL ? setenv(name, value, 1) : unsetenv(name)) != 0)
+  const char *name = luaL_checkstring(L, 1), *value = luaL_optstring(L, 2, nullptr);
+  if ((value != nullptr ? setenv(name, value, 1) : unsetenv(name)) != 0)
     return luaL_error(L, "cannot set %s", name);
   return 0;
 }
@@ -44,7 +44,7 @@ static int pass_time(lua_State *L)
   int64_t us = bind_check_duration_us(L, 1);
   struct timespec left = {us / 1000000, us % 1000000 * 1000};
   if (us > 0 && !interrupt_came())
-    (void)nanosleep(&left, NULL); /* a signal ends it */
+    (void)nanosleep(&left, nullptr); /* a signal ends it */
   lua_pushboolean(L, !interrupt_came());
   return 1;
 }
@@ -80,8 +80,8 @@ static int keep_code(lua_State *L)
 {
   struct state_data *d = state_data(L);
   chunks_free(d->own_chunks);
-  d->own_chunks = NULL;
-  d->chunks = lua_toboolean(L, 1) ? &d->own_chunks : NULL;
+  d->own_chunks = nullptr;
+  d->chunks = lua_toboolean(L, 1) ? &d->own_chunks : nullptr;
   return 0;
 }
 
@@ -126,7 +126,7 @@ static int sweep(lua_State *L)
   s.module = luaL_checkstring(L, -1);
   lua_getfield(L, 1, "argument"); // options take module argument
   s.argument = bind_check_slice(L, -1);
-  luaL_checkstack(L, 8, NULL);
+  luaL_checkstack(L, 8, nullptr);
   lua_pushvalue(L, 2);
   return sweep_run(&s, L) == 0 ? 0 : lua_error(L);
 }
@@ -168,7 +168,7 @@ static int explain(lua_State *L)
 static int read_error(lua_State *L)
 {
   struct slice text;
-  struct bytes json = {0};
+  struct bytes json = {};
   lua_settop(L, 1);
   const int is_answer = task_is_answer(L, 1);
   if (!is_answer)
@@ -196,7 +196,7 @@ int bind_machine(lua_State *L)
                                        {"sweep", sweep},
                                        {"wait", pass_time},
                                        {"watch_memory", watch_memory},
-                                       {NULL, NULL}};
+                                       {nullptr, nullptr}};
   bind_terminal(L);
   luaL_setfuncs(L, functions, 0);
   return 1;

@@ -9,12 +9,12 @@ static const luaL_Reg modules[] = {{"hearsay.editor", bind_editor},
                                    {"hearsay.machine", bind_machine},
                                    {"hearsay.tracer", bind_tracer},
                                    {"hearsay.world", bind_world},
-                                   {NULL, NULL}};
+                                   {nullptr, nullptr}};
 
 void bind_all_modules(lua_State *L)
 {
   bind_modules(L);
-  if (state_data(L)->owner != NULL)
+  if (state_data(L)->owner != nullptr)
     return;
   luaL_getsubtable(L, LUA_REGISTRYINDEX, LUA_PRELOAD_TABLE);
   luaL_setfuncs(L, modules, 0);

@@ -70,8 +70,8 @@ static int take(lua_State *L)
 static int knows(lua_State *L)
 {
   const struct carriers *c = check_tracer(L);
-  lua_pushboolean(L,
-                  carriers_find(c, luaL_checkinteger(L, 2)) != NULL && c->problem == CARRIERS_OK);
+  lua_pushboolean(L, carriers_find(c, luaL_checkinteger(L, 2)) != nullptr &&
+                       c->problem == CARRIERS_OK);
   return 1;
 }
 
@@ -96,10 +96,10 @@ static int release(lua_State *L)
 
 int bind_tracer(lua_State *L)
 {
-  static const luaL_Reg functions[] = {{"new", new_tracer}, {NULL, NULL}};
+  static const luaL_Reg functions[] = {{"new", new_tracer}, {nullptr, nullptr}};
   static const luaL_Reg methods[] = {
-    {"give", give}, {"take", take}, {"knows", knows}, {"carries", carries}, {NULL, NULL}};
-  static const luaL_Reg meta[] = {{"__gc", release}, {NULL, NULL}};
+    {"give", give}, {"take", take}, {"knows", knows}, {"carries", carries}, {nullptr, nullptr}};
+  static const luaL_Reg meta[] = {{"__gc", release}, {nullptr, nullptr}};
   bind_new_type(L, TRACER_TYPE, meta, methods);
   luaL_newlib(L, functions);
   return 1;

@@ -110,7 +110,7 @@ static int start_node(lua_State *L)
 static struct disk *check_disk(lua_State *L)
 {
   struct disk *d = member_disk(world_check_node(L));
-  luaL_argcheck(L, d != NULL, 2, "expected the id of a simulated node");
+  luaL_argcheck(L, d != nullptr, 2, "expected the id of a simulated node");
   return d;
 }
 
@@ -126,7 +126,7 @@ static int file(lua_State *L)
   struct slice name = bind_check_slice(L, 3);
   struct slice content = disk_content(d, name);
   lua_settop(L, 4); /* so that the result is not taken for new bytes */
-  if (content.data == NULL)
+  if (content.data == nullptr)
     lua_pushnil(L);
   else
     lua_pushlstring(L, content.data, content.length);
@@ -146,7 +146,7 @@ static int files(lua_State *L)
 {
   const struct disk_file *f = check_disk(L)->files;
   lua_newtable(L); // names
-  for (lua_Integer count = 0; f != NULL; f = f->next)
+  for (lua_Integer count = 0; f != nullptr; f = f->next)
     if (f->name[0] != '\0') {
       lua_pushstring(L, f->name);
       lua_rawseti(L, -2, ++count);
@@ -197,7 +197,8 @@ static int drift(lua_State *L)
   struct member *m = world_check_node(L);
   const lua_Number rate = luaL_checknumber(L, 3);
   luaL_argcheck(L, rate >= 0.1 && rate <= 10, 3, "expected a rate from 0.1 to 10");
-  luaL_argcheck(L, m->vtable->follow_clock != NULL, 2, "a process has the clock of this machine");
+  luaL_argcheck(L, m->vtable->follow_clock != nullptr, 2,
+                "a process has the clock of this machine");
   sim_clock_set_rate(&m->clock, m->world->schedule.now_us,
                      llround(rate * (double)SIM_CLOCK_RATE_UNIT));
   m->vtable->follow_clock(m);
@@ -247,9 +248,10 @@ static int pipe_time(lua_State *L)
  * @treturn integer the messages that this fault has struck so far */
 static int fault(lua_State *L)
 {
-  static const char *const names[] = {"loss", "duplicate", "reorder", "spike", "peer-loss", NULL};
+  static const char *const names[] = {"loss",  "duplicate", "reorder",
+                                      "spike", "peer-loss", nullptr};
   struct box *b = world_check(L);
-  int kind = luaL_checkoption(L, 2, NULL, names);
+  int kind = luaL_checkoption(L, 2, nullptr, names);
   lua_Number amount = luaL_checknumber(L, 3);
   luaL_argcheck(L, amount >= 0 && amount <= (kind == NETWORK_SPIKE ? 1e6 : 1), 3,
                 "expected a probability from 0 to 1, or for spike a multiple of the latency");
@@ -277,4 +279,4 @@ const luaL_Reg world_control_methods[] = {{"check_id", check_id},
                                           {"clock_counts", clock_counts},
                                           {"stall", stall},
                                           {"start", start_node},
-                                          {NULL, NULL}};
+                                          {nullptr, nullptr}};

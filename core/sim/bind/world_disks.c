@@ -4,13 +4,13 @@
 #include "bind/bind.h"
 #include "sim/bind/world_box.h"
 
-static const char *const calls[] = {"overwrite", "append", "truncate", "sync", "rename", NULL};
-static const char *const outcomes[] = {"works", "watched", "full", "fails", "hangs", NULL};
+static const char *const calls[] = {"overwrite", "append", "truncate", "sync", "rename", nullptr};
+static const char *const outcomes[] = {"works", "watched", "full", "fails", "hangs", nullptr};
 
 static struct member *check_virtual_node(lua_State *L)
 {
   struct member *m = world_check_node(L);
-  luaL_argcheck(L, m->vtable->damage != NULL, 2, "a process has the disk of this machine");
+  luaL_argcheck(L, m->vtable->damage != nullptr, 2, "a process has the disk of this machine");
   return m;
 }
 
@@ -46,8 +46,8 @@ static const char *opt_pattern(lua_State *L, int index)
 static int disk_rule(lua_State *L)
 {
   struct member *m = check_virtual_node(L);
-  const int call = luaL_checkoption(L, 3, NULL, calls);
-  const int outcome = luaL_checkoption(L, 4, NULL, outcomes);
+  const int call = luaL_checkoption(L, 3, nullptr, calls);
+  const int outcome = luaL_checkoption(L, 4, nullptr, outcomes);
   const char *pattern = opt_pattern(L, 5);
   luaL_argcheck(L, is_possible(call, outcome), 4, "that call cannot have this outcome");
   const int has_hung =
@@ -63,10 +63,10 @@ static int disk_rule(lua_State *L)
  * `file`; or NULL. */
 static const struct disk_tally *select_tally(lua_State *L, const struct disk_tally *t)
 {
-  const int call = luaL_checkoption(L, 3, NULL, calls);
-  const int outcome = luaL_checkoption(L, 4, NULL, outcomes);
+  const int call = luaL_checkoption(L, 3, nullptr, calls);
+  const int outcome = luaL_checkoption(L, 4, nullptr, outcomes);
   const char *pattern = opt_pattern(L, 5);
-  while (t != NULL &&
+  while (t != nullptr &&
          ((int)t->call != call || (int)t->outcome != outcome || !disk_matches(pattern, t->path)))
     t = t->next;
   return t;
@@ -83,7 +83,7 @@ static int disk_count(lua_State *L)
 {
   const struct disk_tally *t = world_check_node(L)->disk.calls.first;
   uint64_t count = 0;
-  for (; (t = select_tally(L, t)) != NULL; t = t->next)
+  for (; (t = select_tally(L, t)) != nullptr; t = t->next)
     count += t->count;
   lua_pushinteger(L, (lua_Integer)count);
   return 1;
@@ -102,7 +102,7 @@ static int disk_files(lua_State *L)
   const struct disk_tally *t = world_check_node(L)->disk.calls.first;
   lua_settop(L, 5);
   lua_newtable(L); // list
-  for (lua_Integer count = 0; (t = select_tally(L, t)) != NULL; t = t->next) {
+  for (lua_Integer count = 0; (t = select_tally(L, t)) != nullptr; t = t->next) {
     lua_createtable(L, 0, 3); // list file
     lua_pushstring(L, t->path);
     lua_setfield(L, -2, "path");
@@ -155,16 +155,16 @@ static int watch_disk(lua_State *L)
  * @treturn ?string the name of the changed file; nil if no file has changed */
 static int damage_disk(lua_State *L)
 {
-  static const char *const kinds[] = {"flip", "cut", "repair", NULL};
+  static const char *const kinds[] = {"flip", "cut", "repair", nullptr};
   struct member *m = check_virtual_node(L);
   const uint64_t bit = (uint64_t)luaL_optinteger(L, 5, 0);
-  const struct disk_damage damage = {.kind = (uint8_t)luaL_checkoption(L, 3, NULL, kinds),
+  const struct disk_damage damage = {.kind = (uint8_t)luaL_checkoption(L, 3, nullptr, kinds),
                                      .mask = (uint8_t)(1u << bit % 8),
                                      .file = (uint16_t)luaL_optinteger(L, 4, 0),
                                      .place = (uint32_t)(bit / 8)};
   const char *pattern = opt_pattern(L, 6);
-  const char *path = m->endpoint->is_waiting ? NULL : m->vtable->damage(m, damage, pattern);
-  if (lua_pushstring(L, path) != NULL) {
+  const char *path = m->endpoint->is_waiting ? nullptr : m->vtable->damage(m, damage, pattern);
+  if (lua_pushstring(L, path) != nullptr) {
     m->disk.was_damaged = 1;
     (void)world_kill(m);
   }
@@ -194,4 +194,4 @@ const luaL_Reg world_disks_methods[] = {
   {"damage_disk", damage_disk}, {"disk_count", disk_count},
   {"disk_files", disk_files},   {"disk_rule", disk_rule},
   {"disk_status", disk_status}, {"unexcused_log", unexcused_log},
-  {"watch_disk", watch_disk},   {NULL, NULL}};
+  {"watch_disk", watch_disk},   {nullptr, nullptr}};

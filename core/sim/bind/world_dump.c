@@ -45,7 +45,7 @@ static int stacks(lua_State *L)
   if (m->vtable != &member_of_node)
     return 0;
   text->length = 0;
-  if (member_node(m) != NULL && task_dump_waiting(member_node(m), text) != 0)
+  if (member_node(m) != nullptr && task_dump_waiting(member_node(m), text) != 0)
     return luaL_error(L, "out of memory");
   push_bytes(L, text);
   push_bytes(L, &m->failed_task);
@@ -60,10 +60,10 @@ static int description(lua_State *L)
 {
   struct node *n = member_node(world_check_node(L));
   struct bytes *text = &world_check(L)->body;
-  if (n == NULL)
+  if (n == nullptr)
     return 0;
   text->length = 0;
-  if (describe(n, NULL, n->platform.vtable->monotonic_us(n->platform.ctx), text) != 0 ||
+  if (describe(n, nullptr, n->platform.vtable->monotonic_us(n->platform.ctx), text) != 0 ||
       (variables_prepare(n) == 0 && variables_describe(n, text) != 0))
     return luaL_error(L, "out of memory");
   push_bytes(L, text);
@@ -91,7 +91,7 @@ static void push_names(lua_State *L, const struct tally *t)
 {
   lua_Integer count = 0;
   lua_newtable(L);
-  for (const struct tally_row *row = t->first; row != NULL; row = row->next) {
+  for (const struct tally_row *row = t->first; row != nullptr; row = row->next) {
     lua_pushstring(L, row->name);
     lua_rawseti(L, -2, ++count);
   }
@@ -117,13 +117,13 @@ static int profile(lua_State *L)
 {
   struct world *w = world_check(L)->world;
   w->is_profiled = 1;
-  for (const struct member *m = w->members; m != NULL; m = m->next)
-    if (member_node(m) != NULL)
+  for (const struct member *m = w->members; m != nullptr; m = m->next)
+    if (member_node(m) != nullptr)
       profile_start(member_node(m), &w->profile);
   if (w->profile.is_incomplete)
     return luaL_error(L, "out of memory");
   lua_newtable(L);
-  for (const struct tally_row *row = w->profile.first; row != NULL; row = row->next) {
+  for (const struct tally_row *row = w->profile.first; row != nullptr; row = row->next) {
     lua_pushlstring(L, row->name, row->length);
     lua_pushinteger(L, (lua_Integer)row->count);
     lua_rawset(L, -3);
@@ -147,7 +147,7 @@ static int record_steps(lua_State *L)
   w->steps.delivered_id = &w->network.delivered_id;
   w->steps.has_lines = lua_toboolean(L, 2);
   w->steps.effort = (uint64_t)effort;
-  for (struct member *m = w->members; m != NULL; m = m->next)
+  for (struct member *m = w->members; m != nullptr; m = m->next)
     member_record_steps(m);
   return 0;
 }
@@ -236,8 +236,8 @@ static int empty_returns(lua_State *L)
 {
   const struct slice node = bind_check_slice(L, 2), name = bind_check_slice(L, 3);
   const struct request_type *type = unanswered_find(&world_check(L)->world->unanswered, name);
-  lua_pushinteger(L, type == NULL ? 0 : (lua_Integer)unanswered_empty_returns(type, node));
-  lua_pushstring(L, type == NULL ? "" : type->place.text);
+  lua_pushinteger(L, type == nullptr ? 0 : (lua_Integer)unanswered_empty_returns(type, node));
+  lua_pushstring(L, type == nullptr ? "" : type->place.text);
   return 2;
 }
 
@@ -297,4 +297,4 @@ const luaL_Reg world_dump_methods[] = {{"describe", description},
                                        {"empty_returns", empty_returns},
                                        {"late_replies", late_replies},
                                        {"ignored_cas", ignored_cas},
-                                       {NULL, NULL}};
+                                       {nullptr, nullptr}};

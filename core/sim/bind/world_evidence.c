@@ -54,7 +54,7 @@ static int counts(lua_State *L)
     set_integer(L, "chain_hops", n->chain_hops);
     set_integer(L, "chain_us", (uint64_t)n->chain_us);
   }
-  if (n->longest.src == NULL)
+  if (n->longest.src == nullptr)
     return 1;
   lua_createtable(L, 0, 3);
   set_integer(L, "bytes", n->longest.length);
@@ -81,7 +81,7 @@ static int journal(lua_State *L)
 {
   struct box *b = world_check(L);
   b->world->network.journal = &b->journal;
-  lua_pushlstring(L, b->journal.data == NULL ? "" : b->journal.data, b->journal.length);
+  lua_pushlstring(L, b->journal.data == nullptr ? "" : b->journal.data, b->journal.length);
   bytes_free(&b->journal);
   return 1;
 }
@@ -92,7 +92,7 @@ static int journal(lua_State *L)
 static int drops(lua_State *L)
 {
   const struct bytes *record = &world_check(L)->world->network.drops;
-  lua_pushlstring(L, record->data == NULL ? "" : record->data, record->length);
+  lua_pushlstring(L, record->data == nullptr ? "" : record->data, record->length);
   return 1;
 }
 
@@ -110,7 +110,8 @@ static int log_of(lua_State *L)
   if (log->length > head && skipped > (lua_Integer)log->length)
     skipped = (lua_Integer)log->length;
   luaL_argcheck(L, skipped >= 0 && (size_t)skipped <= log->length, 3, "beyond the log");
-  lua_pushlstring(L, log->data == NULL ? "" : log->data + skipped, log->length - (size_t)skipped);
+  lua_pushlstring(L, log->data == nullptr ? "" : log->data + skipped,
+                  log->length - (size_t)skipped);
   return 1;
 }
 
@@ -233,7 +234,7 @@ static int notes(lua_State *L)
   const struct member_note *note = world_check_node(L)->notes;
   const char *kind = luaL_checkstring(L, 3);
   lua_newtable(L); // list
-  for (lua_Integer count = 0; note != NULL; note = note->older)
+  for (lua_Integer count = 0; note != nullptr; note = note->older)
     if (strcmp(name_of_note(note->kind), kind) == 0) {
       lua_createtable(L, 0, 2); // list note
       lua_pushstring(L, note->text);
@@ -258,9 +259,9 @@ static int activity(lua_State *L)
   lua_createtable(L, 0, 5);
   set_integer(L, "uncaught", m->uncaught_count);
   set_integer(L, "turns", m->turn_count);
-  set_integer(L, "syncs", d != NULL ? d->syncs : m->sync_count);
+  set_integer(L, "syncs", d != nullptr ? d->syncs : m->sync_count);
   set_integer(L, "stalls", m->stall_count);
-  set_integer(L, "timeouts", member_node(m) != NULL ? member_node(m)->timed_out_requests : 0);
+  set_integer(L, "timeouts", member_node(m) != nullptr ? member_node(m)->timed_out_requests : 0);
   return 1;
 }
 
@@ -333,10 +334,10 @@ static void append_timer_wait(void *ctx, struct timer_view timer)
 static void set_message(lua_State *L, const struct task *t)
 {
   lua_Debug frame;
-  if (t->figure == NULL || !lua_getstack(t->co, stacks_outermost_level(t->co), &frame) ||
-      lua_getlocal(t->co, &frame, t->message.src) == NULL)
+  if (t->figure == nullptr || !lua_getstack(t->co, stacks_outermost_level(t->co), &frame) ||
+      lua_getlocal(t->co, &frame, t->message.src) == nullptr)
     return;
-  const char *src = lua_type(t->co, -1) == LUA_TSTRING ? lua_tostring(t->co, -1) : NULL;
+  const char *src = lua_type(t->co, -1) == LUA_TSTRING ? lua_tostring(t->co, -1) : nullptr;
   lua_pop(t->co, 1); /* the task's own slot keeps the string */
   lua_pushstring(L, src);
   lua_setfield(L, -2, "src");
@@ -374,17 +375,17 @@ static int timers(lua_State *L)
 {
   struct node *n = member_node(world_check_node(L));
   lua_newtable(L);
-  if (n != NULL)
+  if (n != nullptr)
     timer_each(n, append_timer, &(struct timer_list){L, n->now_us});
   lua_newtable(L);
-  for (int group = 0; n != NULL && group < LONG_WAITS_GROUPS; group++) {
+  for (int group = 0; n != nullptr && group < LONG_WAITS_GROUPS; group++) {
     if (n->long_waits.seconds[group] != 0) {
       lua_pushinteger(L, n->long_waits.seconds[group]);
       lua_rawseti(L, -2, (lua_Integer)lua_rawlen(L, -2) + 1);
     }
   }
   lua_newtable(L);
-  if (n != NULL) {
+  if (n != nullptr) {
     struct timer_list list = {L, n->platform.vtable->monotonic_us(n->platform.ctx)};
     timer_each(n, append_timer_wait, &list);
     task_each_waiting(n, append_task_wait, &list);
@@ -401,7 +402,7 @@ static int memory(lua_State *L)
 {
   const struct member *m = world_check_node(L);
   const struct node *n = member_node(m);
-  if (n == NULL)
+  if (n == nullptr)
     return 0;
   const size_t bytes = state_live_bytes(n->L) + m->endpoint->pending_bytes;
   lua_pushinteger(L, (lua_Integer)bytes);
@@ -483,7 +484,7 @@ static const char *name_of_ending(enum ending code)
   case ENDING_NONE:
     break;
   }
-  return NULL;
+  return nullptr;
 }
 
 /*** Returns who ended the run and why. Call it after world:run has failed.
@@ -503,9 +504,9 @@ static int ending(lua_State *L)
   lua_newtable(L);
   lua_pushstring(L, name_of_ending(w->ending));
   lua_setfield(L, -2, "code");
-  lua_pushstring(L, w->ending != ENDING_NONE ? w->reason.text : NULL);
+  lua_pushstring(L, w->ending != ENDING_NONE ? w->reason.text : nullptr);
   lua_setfield(L, -2, "reason");
-  lua_pushstring(L, w->ending == ENDING_STORM ? w->example.text : NULL);
+  lua_pushstring(L, w->ending == ENDING_STORM ? w->example.text : nullptr);
   lua_setfield(L, -2, "example");
   if (w->is_clean_exit) {
     lua_pushboolean(L, 1);
@@ -545,7 +546,7 @@ static void append_text(void *ctx, struct slice type)
 static int types(lua_State *L)
 {
   struct node *n = member_node(world_check_node(L));
-  luaL_argcheck(L, n != NULL, 2, "expected a simulated node that runs");
+  luaL_argcheck(L, n != nullptr, 2, "expected a simulated node that runs");
   lua_newtable(L);
   node_each_type(n, append_text, L);
   return 1;
@@ -558,7 +559,7 @@ static int sources(lua_State *L)
 {
   const struct chunk *c = world_check(L)->world->chunks;
   lua_newtable(L);
-  for (; c != NULL; c = c->next)
+  for (; c != nullptr; c = c->next)
     append_text(L, slice_of(c->path));
   return 1;
 }
@@ -584,4 +585,4 @@ const luaL_Reg world_evidence_methods[] = {{"activity", activity},
                                            {"sources", sources},
                                            {"types", types},
                                            {"warning", warning},
-                                           {NULL, NULL}};
+                                           {nullptr, nullptr}};

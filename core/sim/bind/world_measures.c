@@ -58,7 +58,7 @@ static int measures(lua_State *L)
   const struct measures *m = &world_check(L)->world->measures;
   lua_Integer count = 0;
   lua_newtable(L); // list
-  for (const struct series *s = m->oldest; s != NULL; s = s->next) {
+  for (const struct series *s = m->oldest; s != nullptr; s = s->next) {
     push_series(L, s);
     lua_rawseti(L, -2, ++count);
   }
@@ -73,4 +73,4 @@ static int measures(lua_State *L)
   return 2;
 }
 
-const luaL_Reg world_measures_methods[] = {{"measures", measures}, {NULL, NULL}};
+const luaL_Reg world_measures_methods[] = {{"measures", measures}, {nullptr, nullptr}};

@@ -88,17 +88,17 @@ static int link_latency(lua_State *L)
  *   shared */
 static int share(lua_State *L)
 {
-  static const char *const fields[] = {"node_ids", "topology", NULL};
+  static const char *const fields[] = {"node_ids", "topology", nullptr};
   struct world *w = world_check(L)->world;
-  const int is_topology = luaL_checkoption(L, 2, NULL, fields);
+  const int is_topology = luaL_checkoption(L, 2, nullptr, fields);
   struct json_index *index = is_topology ? &w->shared.topology : &w->shared.ids;
   if (is_topology && lua_isnoneornil(L, 3)) {
     w->shared.is_total = w->shared.ids.has_reference;
-    lua_pushstring(L, w->shared.is_total ? SHARED_TOTAL : NULL);
+    lua_pushstring(L, w->shared.is_total ? SHARED_TOTAL : nullptr);
     return 1;
   }
   const struct slice text = bind_check_slice(L, 3);
-  if (!w->network.options.is_large || index->items != NULL || json_index_take(index, text) != 0)
+  if (!w->network.options.is_large || index->items != nullptr || json_index_take(index, text) != 0)
     return 0;
   w->network.fingerprint = hash_bytes(text.data, text.length, w->network.fingerprint);
   lua_pushliteral(L, JSON_INDEX_REFERENCE);
@@ -114,7 +114,7 @@ static void mark_roles(lua_State *L, int argument, struct wall *w, unsigned char
   luaL_checktype(L, argument, LUA_TTABLE);
   for (lua_Integer i = 1; lua_rawgeti(L, argument, i) != LUA_TNIL; i++) {
     const struct endpoint *e = world_check_endpoint(L, b, lua_gettop(L));
-    if (w != NULL)
+    if (w != nullptr)
       w->roles[e->index] |= role;
     lua_pop(L, 1);
   }
@@ -129,10 +129,10 @@ static void mark_roles(lua_State *L, int argument, struct wall *w, unsigned char
 static int wall(lua_State *L)
 {
   struct network *n = &world_check(L)->world->network;
-  mark_roles(L, 2, NULL, 0);
-  mark_roles(L, 3, NULL, 0);
+  mark_roles(L, 2, nullptr, 0);
+  mark_roles(L, 3, nullptr, 0);
   struct wall *w = walls_add(&n->walls, n->count);
-  if (w == NULL)
+  if (w == nullptr)
     return luaL_error(L, "out of memory");
   mark_roles(L, 2, w, WALL_RECEIVER);
   mark_roles(L, 3, w, WALL_SENDER);
@@ -142,8 +142,8 @@ static int wall(lua_State *L)
 
 static enum network_fault check_weak_fault(lua_State *L, int index)
 {
-  static const char *const names[] = {"loss", "spike", NULL};
-  return luaL_checkoption(L, index, NULL, names) == 0 ? NETWORK_LOSS : NETWORK_SPIKE;
+  static const char *const names[] = {"loss", "spike", nullptr};
+  return luaL_checkoption(L, index, nullptr, names) == 0 ? NETWORK_LOSS : NETWORK_SPIKE;
 }
 
 /*** Injects a fault only into the messages from a set of senders to a set of receivers.
@@ -160,10 +160,10 @@ static int weaken(lua_State *L)
   const lua_Number amount = luaL_checknumber(L, 3);
   luaL_argcheck(L, amount >= 0 && amount <= (fault == NETWORK_SPIKE ? 1e6 : 1), 3,
                 "expected a probability from 0 to 1, or for spike a multiple of the latency");
-  mark_roles(L, 4, NULL, 0);
-  mark_roles(L, 5, NULL, 0);
+  mark_roles(L, 4, nullptr, 0);
+  mark_roles(L, 5, nullptr, 0);
   struct wall *w = walls_add(&n->weak[fault], n->count);
-  if (w == NULL)
+  if (w == nullptr)
     return luaL_error(L, "out of memory");
   mark_roles(L, 4, w, WALL_RECEIVER);
   mark_roles(L, 5, w, WALL_SENDER);
@@ -202,4 +202,4 @@ const luaL_Reg world_network_methods[] = {{"link_latency", link_latency},
                                           {"wall", wall},
                                           {"weaken", weaken},
                                           {"restore", restore},
-                                          {NULL, NULL}};
+                                          {nullptr, nullptr}};

@@ -33,11 +33,11 @@ static void set_number(lua_State *L, const char *field, lua_Integer value)
  * @treturn integer the number of the hold, for world:release */
 static int hold(lua_State *L)
 {
-  static const char *const names[] = {"all", "first", "copy", "drop", NULL};
+  static const char *const names[] = {"all", "first", "copy", "drop", nullptr};
   struct box *b = world_check(L);
   struct endpoint *src = world_check_endpoint(L, b, 2), *dest = world_check_endpoint(L, b, 3);
-  const enum hold_kind kind = (enum hold_kind)luaL_checkoption(L, 4, NULL, names);
-  struct slice only = {0};
+  const enum hold_kind kind = (enum hold_kind)luaL_checkoption(L, 4, nullptr, names);
+  struct slice only = {};
   only.data = luaL_optlstring(L, 5, "", &only.length);
   const uint64_t number = holds_begin(&b->world->holds, src, dest, kind, only);
   lua_pushinteger(L, (lua_Integer)number);
@@ -59,7 +59,7 @@ static int run_labeller(lua_State *L)
 static struct slice call_labeller(void *ctx, struct slice body)
 {
   lua_State *L = ctx;
-  struct slice kind = {0};
+  struct slice kind = {};
   lua_settop(L, 1);
   lua_pushcfunction(L, run_labeller);
   lua_pushvalue(L, 1);
@@ -189,7 +189,7 @@ static int sync_time(lua_State *L)
   struct member *m = world_check_node(L);
   struct disk *d = member_disk(m);
   m->sync_us = lua_isnoneornil(L, 3) ? w->options.sync_us : bind_check_duration_us(L, 3);
-  if (d != NULL)
+  if (d != nullptr)
     d->sync_us = m->sync_us;
   return 0;
 }
@@ -202,9 +202,9 @@ static int calm(lua_State *L)
   struct world *w = world_check(L)->world;
   w->network.options.latency.mean_us = 0;
   w->options.batch_us = 0;
-  for (struct member *m = w->members; m != NULL; m = m->next) {
+  for (struct member *m = w->members; m != nullptr; m = m->next) {
     struct disk *d = member_disk(m);
-    if (d != NULL && d->sync_us > SYNC_US)
+    if (d != nullptr && d->sync_us > SYNC_US)
       d->sync_us = SYNC_US;
     if (m->sync_us > SYNC_US)
       m->sync_us = SYNC_US;
@@ -224,13 +224,13 @@ static int low_memory(lua_State *L)
   const lua_Integer one_in = luaL_checkinteger(L, 3);
   luaL_argcheck(L, one_in >= 0 && one_in <= INT32_MAX, 3, "expected a count of allocations");
   const struct node *n = member_node(m);
-  struct arena *memory = n == NULL ? NULL : &state_data(n->L)->memory;
-  if (memory != NULL) {
+  struct arena *memory = n == nullptr ? nullptr : &state_data(n->L)->memory;
+  if (memory != nullptr) {
     arena_fail_some(memory, (uint32_t)one_in, hash_u64((uint64_t)n->now_us));
     m->is_short_of_memory = one_in != 0;
   }
   /* Each failure is counted twice, because Lua retries the allocation. */
-  lua_pushinteger(L, memory == NULL ? 0 : (lua_Integer)(memory->failures / 2));
+  lua_pushinteger(L, memory == nullptr ? 0 : (lua_Integer)(memory->failures / 2));
   return 1;
 }
 
@@ -243,9 +243,9 @@ static int low_memory(lua_State *L)
 static int full_memory(lua_State *L)
 {
   struct node *n = member_node(world_check_node(L));
-  if (n != NULL)
+  if (n != nullptr)
     n->intake.is_forced_full = lua_toboolean(L, 3);
-  lua_pushinteger(L, n == NULL ? 0 : (lua_Integer)n->intake.refusals);
+  lua_pushinteger(L, n == nullptr ? 0 : (lua_Integer)n->intake.refusals);
   return 1;
 }
 
@@ -254,7 +254,7 @@ static int full_memory(lua_State *L)
 /* Pushes a fact as a table, or nil if `f` is NULL. */
 static void push_fact(lua_State *L, const struct fact *f)
 {
-  if (f == NULL) {
+  if (f == nullptr) {
     lua_pushnil(L);
     return;
   }
@@ -280,12 +280,12 @@ static int facts(lua_State *L)
 {
   const struct facts *all = &world_check(L)->world->facts;
   const char *name = luaL_checkstring(L, 2);
-  const struct fact *f = NULL;
+  const struct fact *f = nullptr;
   for (int kind = 0; kind < STATEMENT_KINDS; kind++)
     if (strcmp(statement_names[kind], name) == 0)
       f = all->oldest[kind];
   lua_newtable(L); // list
-  for (lua_Integer count = 0; f != NULL; f = f->next) {
+  for (lua_Integer count = 0; f != nullptr; f = f->next) {
     push_fact(L, f);
     lua_rawseti(L, -2, ++count);
   }
@@ -331,4 +331,4 @@ const luaL_Reg world_search_methods[] = {{"be_strict", be_strict},
                                          {"tap", tap},
                                          {"tapped", tapped},
                                          {"watch", watch},
-                                         {NULL, NULL}};
+                                         {nullptr, nullptr}};

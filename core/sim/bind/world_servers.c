@@ -19,7 +19,7 @@ static int instruct(lua_State *L)
 {
   struct member *m = check_server(L);
   const struct slice order = bind_check_slice(L, 3);
-  luaL_argcheck(L, order.length > 2 && memchr(order.data, '\n', order.length) == NULL, 3,
+  luaL_argcheck(L, order.length > 2 && memchr(order.data, '\n', order.length) == nullptr, 3,
                 "expected one line of JSON");
   m->vtable->receive(m, order);
   return 0;
@@ -69,4 +69,4 @@ const luaL_Reg world_servers_methods[] = {{"client_latency", client_latency},
                                           {"instruct", instruct},
                                           {"make_client", make_client},
                                           {"spare", spare},
-                                          {NULL, NULL}};
+                                          {nullptr, nullptr}};

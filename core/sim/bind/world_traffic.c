@@ -22,9 +22,9 @@ static int measure(lua_State *L)
   const lua_Integer payload = luaL_checkinteger(L, 4);
   const size_t count = (size_t)lua_rawlen(L, 2);
   luaL_argcheck(L, payload >= 0, 4, "expected bytes");
-  luaL_argcheck(L, n->traffic == NULL, 1, "this world measures already");
+  luaL_argcheck(L, n->traffic == nullptr, 1, "this world measures already");
   n->traffic = traffic_new(count, giving_type, (uint64_t)payload);
-  if (n->traffic == NULL)
+  if (n->traffic == nullptr)
     return luaL_error(L, "out of memory");
   for (size_t place = 1; place <= count; place++, lua_pop(L, 1)) {
     lua_rawgeti(L, 2, (lua_Integer)place);
@@ -36,7 +36,7 @@ static int measure(lua_State *L)
 static const struct traffic *check_traffic(lua_State *L)
 {
   const struct traffic *t = world_check(L)->world->network.traffic;
-  luaL_argcheck(L, t != NULL, 1, "call world:measure first");
+  luaL_argcheck(L, t != nullptr, 1, "call world:measure first");
   return t;
 }
 
@@ -61,7 +61,7 @@ static void push_loads(lua_State *L, const struct traffic *t)
 static void push_links(lua_State *L, const struct traffic *t)
 {
   lua_newtable(L);
-  for (const struct used_link *l = t->links; l != NULL; l = l->next)
+  for (const struct used_link *l = t->links; l != nullptr; l = l->next)
     append_row(L, (uint64_t[]){l->a, l->b, l->messages, l->carrying}, 4);
 }
 
@@ -78,7 +78,7 @@ static void push_changes(lua_State *L, const struct traffic *t)
 static void push_values(lua_State *L, const struct carriers *c)
 {
   lua_newtable(L);
-  for (const struct carried_value *v = c->first; v != NULL; v = v->next)
+  for (const struct carried_value *v = c->first; v != nullptr; v = v->next)
     append_row(L, (uint64_t[]){(uint64_t)v->integer, v->origin + 1, (uint64_t)v->given_us}, 3);
 }
 
@@ -208,10 +208,10 @@ static int trace(lua_State *L)
   const struct carried_value *v = carriers_find(c, luaL_checkinteger(L, 2));
   const uint32_t mask = (uint32_t)luaL_checkinteger(L, 3);
   const int by_node = lua_toboolean(L, 4);
-  if (v == NULL)
+  if (v == nullptr)
     return luaL_argerror(L, 2, "expected a value that a client has given");
-  struct reached *paths = lua_newuserdatauv(L, c->nodes * sizeof *paths, 0);
-  int64_t *took = lua_newuserdatauv(L, c->nodes * sizeof *took, 0);
+  struct reached *paths = state_push_array(L, c->nodes, sizeof *paths);
+  int64_t *took = state_push_array(L, c->nodes, sizeof *took);
   uint32_t first_fields = 0, hops = 0;
   uint64_t copies = 0;
   size_t reached = 0;
@@ -246,9 +246,9 @@ static int arrivals(lua_State *L)
   const lua_Integer place = luaL_checkinteger(L, 2);
   const uint32_t mask = (uint32_t)luaL_checkinteger(L, 3);
   luaL_argcheck(L, place >= 1 && (lua_Unsigned)place <= c->nodes, 2, "expected a node's place");
-  int64_t *times = lua_newuserdatauv(L, c->by_integer.count * sizeof *times, 0);
+  int64_t *times = state_push_array(L, c->by_integer.count, sizeof *times);
   size_t count = 0;
-  for (const struct carried_value *v = c->first; v != NULL; v = v->next)
+  for (const struct carried_value *v = c->first; v != nullptr; v = v->next)
     if ((times[count] = carriers_first_us(v, mask, (size_t)place - 1)) != 0)
       count++;
   push_sorted(L, times, count);
@@ -290,7 +290,7 @@ static int wake(lua_State *L)
                                                 [WAKE_CONDITION_TIME_OUT] = "condition-timeout"};
   const struct wakes *w = &world_check(L)->world->wakes;
   const struct wake *found = wakes_find(w, (uint64_t)luaL_checkinteger(L, 2));
-  if (found == NULL)
+  if (found == nullptr)
     return 0;
   lua_createtable(L, 0, 7);
   lua_pushstring(L, kinds[found->kind]);
@@ -346,7 +346,7 @@ static int message_types(lua_State *L)
   if (t->types.is_broken)
     return 0;
   lua_newtable(L);
-  for (const struct message_type *type = t->types.first; type != NULL; type = type->next) {
+  for (const struct message_type *type = t->types.first; type != nullptr; type = type->next) {
     lua_newtable(L); // rows row
     if (!type->is_rest) {
       lua_pushlstring(L, type->name, type->name_length);
@@ -371,4 +371,4 @@ const luaL_Reg world_traffic_methods[] = {{"arrivals", arrivals},
                                           {"trace", trace},
                                           {"traffic", traffic},
                                           {"wake", wake},
-                                          {NULL, NULL}};
+                                          {nullptr, nullptr}};

@@ -10,19 +10,20 @@ void pages_add(struct pages *p, const struct change *c)
 
 int pages_have(const struct pages *p, const struct change *c)
 {
-  return c->at < c->end && (p->has_all || map_get(&p->map, (uint64_t)c->at / VOLUME_PAGE) != NULL);
+  return c->at < c->end &&
+         (p->has_all || map_get(&p->map, (uint64_t)c->at / VOLUME_PAGE) != nullptr);
 }
 
 int changes_add(struct volume *v, struct volume_file *f, const struct change *change,
                 const char *old)
 {
   struct change *c = malloc(sizeof *c + change->saved);
-  if (c == NULL || bytes_append(&f->changes, (void *)&c, sizeof(struct change *)) != 0) {
+  if (c == nullptr || bytes_append(&f->changes, (void *)&c, sizeof(struct change *)) != 0) {
     free(c);
     return -1;
   }
   *c = *change;
-  if (old != NULL)
+  if (old != nullptr)
     memcpy(c->old, old, c->saved);
   else if (c->saved > 0)
     v->host->read(f, c->at, c->old, c->saved);
@@ -32,7 +33,7 @@ int changes_add(struct volume *v, struct volume_file *f, const struct change *ch
 void changes_choose_covered(struct volume_file *f)
 {
   struct change **all = changes_of(f);
-  struct pages chosen = {0};
+  struct pages chosen = {};
   size_t first = 0;
   while (first < changes_count(f) && all[first]->is_chosen)
     first++;
@@ -74,7 +75,7 @@ void changes_undo(struct volume *v, struct volume_file *f, const struct change *
   if (zeros > c->at)
     v->host->write(f, c->at, c->old, (size_t)(zeros - c->at));
   if (end > zeros)
-    v->host->write(f, zeros, NULL, (size_t)(end - zeros));
+    v->host->write(f, zeros, nullptr, (size_t)(end - zeros));
   /* If this call fails, only the count of used space is wrong. */
   (void)changes_set_blocks(v, f, page, page + 1, c->block);
 }

@@ -11,18 +11,18 @@ enum { PAGE = VOLUME_PAGE };
 static size_t count_name_calls(const struct volume *v)
 {
   size_t calls = 0;
-  for (const struct volume_name *n = v->oldest; n != NULL; n = n->newer)
-    calls += n->older == NULL || n->older->mark != n->mark;
+  for (const struct volume_name *n = v->oldest; n != nullptr; n = n->newer)
+    calls += n->older == nullptr || n->older->mark != n->mark;
   return calls;
 }
 
 /* Undoes the last `calls` calls that changed names, and commits the earlier calls. */
 static void undo_names(struct volume *v, size_t calls)
 {
-  for (struct volume_name *n; calls > 0 && (n = v->newest) != NULL;) {
+  for (struct volume_name *n; calls > 0 && (n = v->newest) != nullptr;) {
     v->newest = n->older;
-    *(v->newest != NULL ? &v->newest->newer : &v->oldest) = NULL;
-    calls -= n->older == NULL || n->older->mark != n->mark;
+    *(v->newest != nullptr ? &v->newest->newer : &v->oldest) = nullptr;
+    calls -= n->older == nullptr || n->older->mark != n->mark;
     v->name_count--;
     v->held_blocks -= n->held_blocks;
     v->host->end_name(n, 0);
@@ -78,7 +78,7 @@ static size_t choose_calls(struct volume_file *f, size_t calls)
 static int drop_out_of_order(struct volume_file *f, size_t count, struct rng *random)
 {
   struct change **all = changes_of(f);
-  struct pages kept = {0};
+  struct pages kept = {};
   int has_dropped = 0;
   for (size_t end = count, first; end > 0; end = first) {
     first = end - 1;
@@ -162,7 +162,7 @@ static int64_t size_after(const struct volume_file *f, struct fate fate, int64_t
 
 static struct crash_losses undo_changes(struct volume *v, struct volume_file *f, struct fate fate)
 {
-  struct crash_losses lost = {0};
+  struct crash_losses lost = {};
   const int64_t size = size_after(f, fate, v->host->size(f));
   uint64_t counted = 0;
   changes_choose_covered(f);
@@ -187,7 +187,7 @@ static struct crash_losses undo_changes(struct volume *v, struct volume_file *f,
 
 static void restart(struct volume *v)
 {
-  for (struct volume_file *f = NULL; (f = v->host->next(v, f)) != NULL;) {
+  for (struct volume_file *f = nullptr; (f = v->host->next(v, f)) != nullptr;) {
     changes_drop_all(f);
     f->has_unseen_error = 0;
     f->is_freed &= f->is_unlinked;
@@ -203,9 +203,9 @@ struct crash_losses crash_volume(struct volume *v, uint64_t seed, int leaves_zer
   const size_t names = count_name_calls(v);
   struct crash_losses all = {.changes = names - draw_survivors(&random, names)};
   undo_names(v, all.changes);
-  for (struct volume_file *f = NULL; (f = v->host->next(v, f)) != NULL;) {
-    struct crash_losses lost = {0};
-    if (v->host->find_writes != NULL)
+  for (struct volume_file *f = nullptr; (f = v->host->next(v, f)) != nullptr;) {
+    struct crash_losses lost = {};
+    if (v->host->find_writes != nullptr)
       v->host->find_writes(f);
     if (changes_count(f) > 0)
       lost = undo_changes(v, f, draw_fate(f, &random, &scattering, leaves_zeros));
@@ -261,7 +261,7 @@ static size_t punch_log(struct volume *v, struct volume_file *f, struct rng *ran
     return 0;
   at += (int64_t)rng_below(random, (uint64_t)(end - at));
   const int64_t count = (int64_t)rng_below(random, (uint64_t)(end - at)) + 1;
-  v->host->write(f, at, NULL, (size_t)count);
+  v->host->write(f, at, nullptr, (size_t)count);
   const size_t later = count_appends_after(f, at + count - 1);
   return count_appends_after(f, at) - later + (later > count_appends_after(f, end));
 }
@@ -287,22 +287,22 @@ static int zero_log(struct volume *v, struct volume_file *f, struct rng *random)
   if (durable == size)
     return 0;
   const int64_t at = durable + draw_bytes(random, size - durable - 1);
-  v->host->write(f, at, NULL, (size_t)(size - at));
+  v->host->write(f, at, nullptr, (size_t)(size - at));
   changes_drop_all(f);
   return 1;
 }
 
 struct crash_losses crash_logs(struct volume *v, struct rng *random, int leaves_zeros)
 {
-  struct crash_losses lost = {0};
-  for (struct volume_file *f = NULL; (f = v->host->next(v, f)) != NULL;) {
+  struct crash_losses lost = {};
+  for (struct volume_file *f = nullptr; (f = v->host->next(v, f)) != nullptr;) {
     volume_evict(v, f, 0, INT64_MAX);
     lost.zero_tails += leaves_zeros && zero_log(v, f, random);
   }
   lost.changes = rng_below(random, 2) == 0 ? 0 : count_name_calls(v);
   undo_names(v, lost.changes);
-  for (struct volume_file *f = NULL; (f = v->host->next(v, f)) != NULL;) {
-    const size_t appends = v->host->path(f) != NULL ? tear_log(v, f, random) : 0;
+  for (struct volume_file *f = nullptr; (f = v->host->next(v, f)) != nullptr;) {
+    const size_t appends = v->host->path(f) != nullptr ? tear_log(v, f, random) : 0;
     f->has_lost_writes = appends > 0;
     lost.changes += appends;
   }

@@ -28,18 +28,18 @@ static int is_candidate(struct volume *v, struct volume_file *f, const char *pat
   if (!(f->was_synced || (f->has_reached_disk && !needs_sync)))
     return 0;
   const char *path = v->host->path(f);
-  return path != NULL && disk_matches(pattern, path) && used_length(v, f) > 0;
+  return path != nullptr && disk_matches(pattern, path) && used_length(v, f) > 0;
 }
 
 static struct volume_file *choose_among(struct volume *v, unsigned number, const char *pattern,
                                         int needs_sync)
 {
   unsigned count = 0;
-  struct volume_file *f = NULL;
-  while ((f = v->host->next(v, f)) != NULL)
+  struct volume_file *f = nullptr;
+  while ((f = v->host->next(v, f)) != nullptr)
     count += (unsigned)is_candidate(v, f, pattern, needs_sync);
   if (count == 0)
-    return NULL;
+    return nullptr;
   number %= count;
   do
     f = v->host->next(v, f);
@@ -51,14 +51,15 @@ static struct volume_file *choose_among(struct volume *v, unsigned number, const
  * prefer a file that was synced. */
 static struct volume_file *choose(struct volume *v, uint16_t number, const char *pattern)
 {
-  struct volume_file *f = number < UINT16_MAX / 4 * 3 ? choose_among(v, number, pattern, 1) : NULL;
-  return f != NULL ? f : choose_among(v, number, pattern, 0);
+  struct volume_file *f =
+    number < UINT16_MAX / 4 * 3 ? choose_among(v, number, pattern, 1) : nullptr;
+  return f != nullptr ? f : choose_among(v, number, pattern, 0);
 }
 
 static int is_still_damaged(struct volume *v, const struct volume_repair *r)
 {
   char byte;
-  if (r->file == NULL || v->host->path(r->file) == NULL)
+  if (r->file == nullptr || v->host->path(r->file) == nullptr)
     return 0;
   const int64_t size = v->host->size(r->file);
   if (r->mask == 0 || size <= r->at)
@@ -70,10 +71,10 @@ static int is_still_damaged(struct volume *v, const struct volume_repair *r)
 static struct volume_file *repair(struct volume *v)
 {
   struct volume_repair *r = &v->repair;
-  struct volume_file *f = is_still_damaged(v, r) ? r->file : NULL;
-  r->file = NULL;
-  if (f == NULL)
-    return NULL;
+  struct volume_file *f = is_still_damaged(v, r) ? r->file : nullptr;
+  r->file = nullptr;
+  if (f == nullptr)
+    return nullptr;
   changes_drop_all(f);
   if (r->mask == 0)
     v->host->resize(f, r->size);
@@ -86,19 +87,19 @@ static struct volume_file *repair(struct volume *v)
 static struct volume_file *spoil(struct volume *v, struct disk_damage damage, const char *pattern)
 {
   struct volume_repair *r = &v->repair;
-  for (struct volume_file *each = NULL;
-       v->host->find_writes != NULL && (each = v->host->next(v, each)) != NULL;)
+  for (struct volume_file *each = nullptr;
+       v->host->find_writes != nullptr && (each = v->host->next(v, each)) != nullptr;)
     v->host->find_writes(each);
   struct volume_file *f = choose(v, damage.file, pattern);
-  if (f == NULL)
-    return NULL;
+  if (f == nullptr)
+    return nullptr;
   volume_sync_all(v);
   (void)repair(v);
   volume_evict(v, f, 0, INT64_MAX);
   changes_drop_all(f);
   const int64_t used = used_length(v, f);
   if (used == 0)
-    return NULL;
+    return nullptr;
   r->at = damage.place % used;
   if (r->at == 0 && used > 1 && damage.kind != DISK_FLIP_BIT && v->host->is_never_emptied)
     r->at = 1;
@@ -107,7 +108,7 @@ static struct volume_file *spoil(struct volume *v, struct disk_damage damage, co
   const size_t count = r->mask != 0 ? 1 : (size_t)(used - r->at);
   r->old.length = 0;
   if (bytes_reserve(&r->old, count) != 0)
-    return NULL;
+    return nullptr;
   r->old.length = count;
   r->file = f;
   v->host->read(f, r->at, r->old.data, count);
@@ -123,5 +124,5 @@ static struct volume_file *spoil(struct volume *v, struct disk_damage damage, co
 const char *damage_apply(struct volume *v, struct disk_damage damage, const char *pattern)
 {
   struct volume_file *f = damage.kind == DISK_REPAIR ? repair(v) : spoil(v, damage, pattern);
-  return f != NULL ? v->host->path(f) : NULL;
+  return f != nullptr ? v->host->path(f) : nullptr;
 }

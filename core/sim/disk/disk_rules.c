@@ -6,7 +6,7 @@ enum { DIGITS = 2 };
  * last star match one more character. */
 static int matches_whole(const char *pattern, const char *path)
 {
-  const char *after_star = NULL, *star_end = NULL;
+  const char *after_star = nullptr, *star_end = nullptr;
   while (*path != '\0') {
     if (*pattern == '*') {
       after_star = ++pattern;
@@ -14,7 +14,7 @@ static int matches_whole(const char *pattern, const char *path)
     } else if (*pattern == *path) {
       pattern++;
       path++;
-    } else if (after_star != NULL && *star_end != '/') {
+    } else if (after_star != nullptr && *star_end != '/') {
       pattern = after_star;
       path = ++star_end;
     } else {

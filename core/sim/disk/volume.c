@@ -32,7 +32,7 @@ static int64_t end_in_page(int64_t at, int64_t end)
 
 static void find_writes(struct volume *v, struct volume_file *f)
 {
-  if (v->host->find_writes != NULL)
+  if (v->host->find_writes != nullptr)
     v->host->find_writes(f);
 }
 
@@ -68,7 +68,7 @@ void volume_set_full(struct volume *v, int is_full)
 {
   if (is_full == v->is_full)
     return;
-  for (struct volume_file *f = NULL; is_full && (f = v->host->next(v, f)) != NULL;)
+  for (struct volume_file *f = nullptr; is_full && (f = v->host->next(v, f)) != nullptr;)
     find_writes(v, f);
   v->is_full = is_full;
   v->free_blocks = 0;
@@ -120,7 +120,7 @@ void volume_free_file(struct volume *v, struct volume_file *f)
 {
   volume_free_blocks(v, f);
   if (v->repair.file == f)
-    v->repair.file = NULL;
+    v->repair.file = nullptr;
   changes_drop_all(f);
   blocks_free(&f->taken);
   blocks_free(&f->written);
@@ -140,12 +140,12 @@ static int keep(struct volume *v, struct volume_file *f, struct change *c, int64
   c->block = state_of(f, page);
   c->size = c->end > size ? size : -1;
   if (changes_count(f) >= MANY_CHANGES && c->size < 0 && c->kind == CHANGE_WRITE) {
-    if (map_get(&f->saved_whole, (uint64_t)page) != NULL)
+    if (map_get(&f->saved_whole, (uint64_t)page) != nullptr)
       return 0;
     if (map_set(&f->saved_whole, (uint64_t)page, f) != 0)
       return -1;
     c->at = page * PAGE;
-    c->end = old != NULL ? c->end : c->at + PAGE;
+    c->end = old != nullptr ? c->end : c->at + PAGE;
   }
   c->saved = (size_t)max(min(c->end, size) - c->at, 0);
   return changes_add(v, f, c, old);
@@ -161,7 +161,7 @@ int volume_write(struct volume *v, struct volume_file *f, int64_t size, int64_t 
   for (int64_t from = at, to; result == 0 && from < at + count; from = to) {
     to = end_in_page(from, at + count);
     v->mark += from == at || !is_short;
-    result = keep(v, f, &(struct change){.at = from, .end = to}, size, NULL);
+    result = keep(v, f, &(struct change){.at = from, .end = to}, size, nullptr);
     size = max(size, to);
   }
   if (result == 0 && count > 0)
@@ -189,7 +189,7 @@ static int keep_data(struct volume *v, struct volume_file *f, enum change_kind k
   for (int64_t hole; at < end && (at = v->host->find_data(f, at, &hole)) >= 0;)
     for (; at < min(hole, end); at = end_in_page(at, end))
       if (keep(v, f, &(struct change){.kind = kind, .at = at, .end = end_in_page(at, end)}, size,
-               NULL) != 0)
+               nullptr) != 0)
         return -1;
   return 0;
 }
@@ -211,7 +211,7 @@ int volume_resize(struct volume *v, struct volume_file *f, int64_t size, int64_t
     const struct change resize = {
       .mark = ++v->mark, .kind = CHANGE_RESIZE, .at = new_size, .end = new_size, .size = size};
     map_free(&f->saved_whole);
-    if (changes_add(v, f, &resize, NULL) != 0 ||
+    if (changes_add(v, f, &resize, nullptr) != 0 ||
         keep_data(v, f, CHANGE_CUT, size, new_size, size) != 0)
       return -1;
   }
@@ -224,12 +224,12 @@ int volume_resize(struct volume *v, struct volume_file *f, int64_t size, int64_t
 
 static void commit(struct volume *v, uint64_t mark)
 {
-  for (struct volume_name *n; (n = v->oldest) != NULL && n->mark <= mark;) {
+  for (struct volume_name *n; (n = v->oldest) != nullptr && n->mark <= mark;) {
     v->oldest = n->newer;
-    if (v->oldest != NULL)
-      v->oldest->older = NULL;
+    if (v->oldest != nullptr)
+      v->oldest->older = nullptr;
     else
-      v->newest = NULL;
+      v->newest = nullptr;
     v->name_count--;
     v->held_blocks -= n->held_blocks;
     v->host->end_name(n, 1);
@@ -254,21 +254,21 @@ static void make_room_in_journal(struct volume *v)
 void volume_rename(struct volume *v, struct volume_name *n, struct volume_file *from,
                    struct volume_file *to, int is_same_call)
 {
-  is_same_call = is_same_call && v->newest != NULL;
+  is_same_call = is_same_call && v->newest != nullptr;
   if (!is_same_call)
     make_room_in_journal(v);
   *n = (struct volume_name){.older = v->newest, .mark = is_same_call ? v->newest->mark : ++v->mark};
   /* otherwise this call has just given the file a new name */
-  if (from != NULL && from->named_mark != n->mark)
+  if (from != nullptr && from->named_mark != n->mark)
     n->held_blocks = volume_blocks(v, from);
-  if (from != NULL)
+  if (from != nullptr)
     from->named_mark = n->mark;
-  if (to != NULL) {
+  if (to != nullptr) {
     to->is_unlinked = 0; /* the file may have been created without a name */
     to->named_mark = n->mark;
     to->made_mark = to->made_mark != 0 ? to->made_mark : n->mark;
   }
-  *(v->newest != NULL ? &v->newest->newer : &v->oldest) = n;
+  *(v->newest != nullptr ? &v->newest->newer : &v->oldest) = n;
   v->newest = n;
   v->name_count++;
   v->held_blocks += n->held_blocks;
@@ -276,7 +276,7 @@ void volume_rename(struct volume *v, struct volume_name *n, struct volume_file *
 
 int volume_has_new_name(const struct volume *v, const struct volume_file *f)
 {
-  return v->oldest != NULL && f->named_mark >= v->oldest->mark;
+  return v->oldest != nullptr && f->named_mark >= v->oldest->mark;
 }
 
 void volume_reset(struct volume *v)
@@ -325,7 +325,7 @@ static uint64_t settle(struct volume_file *f, const struct volume_sync *s)
 static void settle_all(struct volume *v, uint64_t mark)
 {
   const struct volume_sync all = {.end = INT64_MAX, .mark = mark};
-  for (struct volume_file *f = NULL; (f = v->host->next(v, f)) != NULL;)
+  for (struct volume_file *f = nullptr; (f = v->host->next(v, f)) != nullptr;)
     (void)settle(f, &all);
 }
 
@@ -339,20 +339,20 @@ void volume_begin_sync(struct volume *v, struct volume_sync *s)
   struct volume_file *f = s->file;
   s->has_failed = 0;
   s->mark = s->names_mark = v->mark;
-  s->failures = f != NULL ? f->failures : v->failures;
-  if (f != NULL) {
+  s->failures = f != nullptr ? f->failures : v->failures;
+  if (f != nullptr) {
     s->names_mark = s->scope == VOLUME_DATA ? f->made_mark : f->named_mark;
     map_free(&f->saved_whole);
   }
-  while (is_of_disk(s) && (f = v->host->next(v, f)) != NULL)
+  while (is_of_disk(s) && (f = v->host->next(v, f)) != nullptr)
     map_free(&f->saved_whole);
 }
 
 int volume_must_write(const struct volume *v, const struct volume_sync *s,
                       const struct volume_file *f)
 {
-  if (f == NULL)
-    return v->oldest != NULL;
+  if (f == nullptr)
+    return v->oldest != nullptr;
   for (size_t i = changes_count(f); i-- > 0;)
     if (changes_of(f)[i]->kind == CHANGE_WRITE && is_covered(changes_of(f)[i], s))
       return 1;
@@ -363,7 +363,7 @@ void volume_fail_sync(struct volume *v, struct volume_sync *s, struct volume_fil
 {
   int has_lost = 0;
   s->has_failed = !is_of_disk(s);
-  for (size_t i = 0; f != NULL && i < changes_count(f); i++) {
+  for (size_t i = 0; f != nullptr && i < changes_count(f); i++) {
     struct change *c = changes_of(f)[i];
     if (c->kind == CHANGE_WRITE && is_covered(c, s))
       c->has_failed = has_lost = 1;
@@ -379,10 +379,10 @@ void volume_fail_sync(struct volume *v, struct volume_sync *s, struct volume_fil
  * sees an error, the error is flagged on all files that are open at that time. */
 static int take_error(struct volume *v, struct volume_file *f, unsigned *errors)
 {
-  const unsigned bit = f != NULL ? VOLUME_FILE_ERROR : VOLUME_DISK_ERROR;
-  int *is_unseen = f != NULL ? &f->has_unseen_error : &v->has_unseen_error;
+  const unsigned bit = f != nullptr ? VOLUME_FILE_ERROR : VOLUME_DISK_ERROR;
+  int *is_unseen = f != nullptr ? &f->has_unseen_error : &v->has_unseen_error;
   const int has_error = *is_unseen || (*errors & bit) != 0;
-  if (*is_unseen && v->host->flag_open_files != NULL)
+  if (*is_unseen && v->host->flag_open_files != nullptr)
     v->host->flag_open_files(f, bit);
   *is_unseen = 0;
   *errors &= ~bit;
@@ -395,7 +395,7 @@ int volume_end_sync(struct volume *v, const struct volume_sync *s, unsigned *err
   uint64_t journaled = 0;
   if (is_of_disk(s))
     settle_all(v, s->mark);
-  if (f != NULL && !s->has_failed) {
+  if (f != nullptr && !s->has_failed) {
     journaled = settle(f, s);
     f->was_synced = 1;
   }
@@ -403,13 +403,13 @@ int volume_end_sync(struct volume *v, const struct volume_sync *s, unsigned *err
     commit(v, journaled > s->names_mark ? journaled : s->names_mark);
   if (s->scope == VOLUME_FOLDER || s->scope == VOLUME_SILENT)
     return s->has_failed ? -1 : 0;
-  const int has_failed_meanwhile = s->failures != (f != NULL ? f->failures : v->failures);
+  const int has_failed_meanwhile = s->failures != (f != nullptr ? f->failures : v->failures);
   return take_error(v, f, errors) || s->has_failed || has_failed_meanwhile ? -1 : 0;
 }
 
 static void find_all_writes(struct volume *v)
 {
-  for (struct volume_file *f = NULL; (f = v->host->next(v, f)) != NULL;)
+  for (struct volume_file *f = nullptr; (f = v->host->next(v, f)) != nullptr;)
     find_writes(v, f);
 }
 

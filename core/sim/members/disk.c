@@ -26,13 +26,13 @@ static struct disk_file *file_of(struct volume_file *state)
 
 static struct volume_file *next_file(struct volume *v, struct volume_file *state)
 {
-  struct disk_file *f = state != NULL ? file_of(state)->next : ((struct disk *)v)->files;
-  return f != NULL ? &f->state : NULL;
+  struct disk_file *f = state != nullptr ? file_of(state)->next : ((struct disk *)v)->files;
+  return f != nullptr ? &f->state : nullptr;
 }
 
 static const char *path_of(struct volume_file *state)
 {
-  return file_of(state)->name[0] != '\0' ? file_of(state)->name : NULL;
+  return file_of(state)->name[0] != '\0' ? file_of(state)->name : nullptr;
 }
 
 static int64_t size_of(struct volume_file *state)
@@ -56,7 +56,7 @@ static void read_bytes(struct volume_file *state, int64_t at, char *bytes, size_
 
 static void write_bytes(struct volume_file *state, int64_t at, const char *bytes, size_t count)
 {
-  if (bytes != NULL)
+  if (bytes != nullptr)
     memcpy(file_of(state)->content.data + at, bytes, count);
   else
     memset(file_of(state)->content.data + at, 0, count);
@@ -92,7 +92,7 @@ static const struct volume_host host = {.never_preallocates = 1,
 
 static struct slice rules_of(const struct disk *d)
 {
-  return d->rules != NULL ? bytes_slice(d->rules) : (struct slice){0};
+  return d->rules != nullptr ? bytes_slice(d->rules) : (struct slice){};
 }
 
 static enum disk_outcome outcome_of(const struct disk_file *f, enum disk_call call)
@@ -104,16 +104,16 @@ static enum disk_outcome report(const struct disk_file *f, enum disk_call call,
                                 enum disk_outcome outcome)
 {
   const struct disk *d = f->disk;
-  if (d->report != NULL && (outcome != DISK_WORKS || call == DISK_SYNC))
+  if (d->report != nullptr && (outcome != DISK_WORKS || call == DISK_SYNC))
     d->report(d->ctx, call, outcome, f->name);
   return outcome;
 }
 
 static void trace(const struct disk_file *f, struct disk_step step)
 {
-  if (step.path == NULL)
+  if (step.path == nullptr)
     step.path = f->name;
-  if (f->disk->trace != NULL)
+  if (f->disk->trace != nullptr)
     f->disk->trace(f->disk->ctx, &step);
 }
 
@@ -148,7 +148,7 @@ static int fail(const struct disk_file *f, const char *verb, enum disk_outcome o
 static struct disk_file *find(const struct disk *d, struct slice name)
 {
   struct disk_file *f = d->files;
-  while (f != NULL && !slice_equal(slice_of(f->name), name))
+  while (f != nullptr && !slice_equal(slice_of(f->name), name))
     f = f->next;
   return f;
 }
@@ -158,12 +158,12 @@ static void set_name(struct disk_file *f, struct slice name, int is_same_call)
 {
   struct volume *v = &f->disk->volume;
   struct renaming *r = malloc(sizeof *r);
-  if (r != NULL) {
+  if (r != nullptr) {
     r->file = f;
     memcpy(r->before, f->name, sizeof f->name);
     f->holds++;
-    volume_rename(v, &r->name, name.length == 0 ? &f->state : NULL,
-                  name.length > 0 ? &f->state : NULL, is_same_call);
+    volume_rename(v, &r->name, name.length == 0 ? &f->state : nullptr,
+                  name.length > 0 ? &f->state : nullptr, is_same_call);
   } else {
     volume_commit(v);
   }
@@ -180,9 +180,9 @@ static int rename_file(struct file *file, struct slice name, struct error *e)
   struct disk_file *other = find(f->disk, name);
   char before[sizeof f->name];
   memcpy(before, f->name, sizeof before);
-  if (other != NULL)
+  if (other != nullptr)
     set_name(other, SLICE(""), 0);
-  set_name(f, name, other != NULL);
+  set_name(f, name, other != nullptr);
   if (f->is_open) { /* or else it gets its first name */
     (void)begin_call(f, DISK_RENAME);
     trace(f, (struct disk_step){.call = "rename", .path = before, .new_path = f->name});
@@ -246,8 +246,8 @@ static void end_sync(struct event *self)
   struct disk *d = f->disk; /* the file may be gone when the request is done */
   struct file_sync *request = f->request;
   struct error e;
-  f->request = NULL;
-  request->done(request, finish_sync(f, &f->sync, &e) != 0 ? e.text : NULL);
+  f->request = nullptr;
+  request->done(request, finish_sync(f, &f->sync, &e) != 0 ? e.text : nullptr);
   d->synced(d->ctx);
 }
 
@@ -267,8 +267,8 @@ static int begin_sync(struct file *file, struct file_sync *request, struct error
 
 void disk_release_syncs(struct disk *d)
 {
-  for (struct disk_file *f = d->files; f != NULL; f = f->next)
-    if (f->request != NULL && f->is_hanging && outcome_of(f, DISK_SYNC) != DISK_HANGS) {
+  for (struct disk_file *f = d->files; f != nullptr; f = f->next)
+    if (f->request != nullptr && f->is_hanging && outcome_of(f, DISK_SYNC) != DISK_HANGS) {
       f->is_hanging = 0;
       schedule_at(d->schedule, &f->event, d->schedule->now_us + d->sync_us);
     }
@@ -355,7 +355,7 @@ static void close_file(struct file *file)
 {
   struct disk_file *f = disk_file(file);
   schedule_cancel(f->disk->schedule, &f->event);
-  f->request = NULL;
+  f->request = nullptr;
   f->is_open = 0;
   free_if_removed(f);
 }
@@ -390,7 +390,7 @@ static void free_file(struct disk_file *f)
 void disk_free(struct disk *d)
 {
   volume_reset(&d->volume);
-  while (d->files != NULL) {
+  while (d->files != nullptr) {
     struct disk_file *f = d->files;
     d->files = f->next;
     free_file(f);
@@ -401,7 +401,7 @@ void disk_free(struct disk *d)
 static void free_lost(struct disk *d)
 {
   struct disk_file **at = &d->files;
-  while (*at != NULL) {
+  while (*at != nullptr) {
     struct disk_file *f = *at;
     if (f->name[0] == '\0' && f->holds == 0 && !f->is_open) {
       *at = f->next;
@@ -416,27 +416,27 @@ static void free_lost(struct disk *d)
 static struct disk_file *closed_file(struct disk *d, struct slice name, struct error *e)
 {
   struct disk_file *f = find(d, name);
-  if (f != NULL) {
+  if (f != nullptr) {
     if (!f->is_open)
       return f;
     error_set(e, "cannot lock %.*s: it is in use by this node", (int)name.length, name.data);
-    return NULL;
+    return nullptr;
   }
   free_lost(d);
   f = calloc(1, sizeof *f);
-  if (f == NULL) {
+  if (f == nullptr) {
     error_set(e, "out of memory");
-    return NULL;
+    return nullptr;
   }
   f->file.vtable = &vtable;
   f->event.run = end_sync;
   f->disk = d;
   if (rename_file(&f->file, name, e) != 0) {
     free(f);
-    return NULL;
+    return nullptr;
   }
   struct disk_file **end = &d->files;
-  while (*end != NULL)
+  while (*end != nullptr)
     end = &(*end)->next;
   *end = f;
   return f;
@@ -445,8 +445,8 @@ static struct disk_file *closed_file(struct disk *d, struct slice name, struct e
 struct file *disk_open(struct disk *d, struct slice name, struct error *e)
 {
   struct disk_file *f = closed_file(d, name, e);
-  if (f == NULL)
-    return NULL;
+  if (f == nullptr)
+    return nullptr;
   volume_evict(&d->volume, &f->state, 0, INT64_MAX); /* as storage_posix.c asks for */
   f->is_open = 1;
   return &f->file;
@@ -454,7 +454,7 @@ struct file *disk_open(struct disk *d, struct slice name, struct error *e)
 
 int disk_list(const struct disk *d, struct bytes *names, struct error *e)
 {
-  for (const struct disk_file *f = d->files; f != NULL; f = f->next)
+  for (const struct disk_file *f = d->files; f != nullptr; f = f->next)
     if (f->name[0] != '\0' && bytes_append(names, f->name, strlen(f->name) + 1) != 0)
       return error_set(e, "out of memory");
   return 0;
@@ -463,7 +463,7 @@ int disk_list(const struct disk *d, struct bytes *names, struct error *e)
 void disk_remove(struct disk *d, struct slice name)
 {
   struct disk_file *f = find(d, name);
-  if (f == NULL)
+  if (f == nullptr)
     return;
   trace(f, (struct disk_step){.call = "remove"});
   set_name(f, SLICE(""), 0);
@@ -486,27 +486,27 @@ const char *disk_apply_damage(struct disk *d, struct disk_damage damage, const c
 struct slice disk_content(const struct disk *d, struct slice name)
 {
   const struct disk_file *f = find(d, name);
-  if (f == NULL)
-    return (struct slice){0};
+  if (f == nullptr)
+    return (struct slice){};
   return f->content.length == 0 ? SLICE("") : bytes_slice(&f->content);
 }
 
 int disk_replace(struct disk *d, struct slice name, struct slice content)
 {
-  struct disk_file *f = closed_file(d, name, NULL);
-  if (f == NULL || bytes_reserve(&f->content, content.length) != 0 || cut(f, 0) != 0)
+  struct disk_file *f = closed_file(d, name, nullptr);
+  if (f == nullptr || bytes_reserve(&f->content, content.length) != 0 || cut(f, 0) != 0)
     return -1;
   const int result = add_bytes(f, content);
   if (d->volume.repair.file == &f->state)
-    d->volume.repair.file = NULL;
-  (void)sync_now(f, NULL);
+    d->volume.repair.file = nullptr;
+  (void)sync_now(f, nullptr);
   return result;
 }
 
 int disk_delete(struct disk *d, struct slice name)
 {
   struct disk_file *f = find(d, name);
-  if (f != NULL && f->is_open)
+  if (f != nullptr && f->is_open)
     return -1;
   disk_remove(d, name);
   volume_commit(&d->volume);

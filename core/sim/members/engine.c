@@ -51,7 +51,7 @@ static void stop_engine(struct engine *engine)
   else if (engine->process.pid != 0)
     process_kill(&engine->process);
   bytes_free(&engine->program);
-  while (engine->idle != NULL) {
+  while (engine->idle != nullptr) {
     struct worker *w = engine->idle;
     engine->idle = w->next;
     discard(w);
@@ -73,12 +73,12 @@ static void stop_engine_at_exit(void)
 static int start_engine(struct engine *engine, char *const *words, struct error *e)
 {
   static pthread_once_t once = PTHREAD_ONCE_INIT;
-  struct bytes program = {0};
-  struct stat file = {0};
+  struct bytes program = {};
+  struct stat file = {};
   (void)pthread_once(&once, stop_engine_at_exit);
   (void)stat(words[2], &file);
   int result = bytes_append(&program, &file.st_ctim, sizeof file.st_ctim);
-  for (int i = 0; words[i] != NULL; i++)
+  for (int i = 0; words[i] != nullptr; i++)
     result |= bytes_append(&program, words[i], strlen(words[i]) + 1);
   if (result == 0 && !slice_equal(bytes_slice(&program), bytes_slice(&engine->program))) {
     stop_engine(engine);
@@ -178,7 +178,7 @@ void engine_unpin(void)
  * out of memory. */
 static int request_worker(struct engine *engine, const char *to, const char *from)
 {
-  struct bytes line = {0};
+  struct bytes line = {};
   int result = bytes_format(&line, "%s %s ", to, from);
   if (result == 0 && !engine->is_native)
     result = turn_describe(&line);
@@ -210,10 +210,10 @@ struct worker *engine_take_worker(const struct member *m, struct error *e)
   struct engine *engine = &engines[m->group];
   engine->ending = ENDING_ENGINE;
   if (start_engine(engine, m->words, e) != 0)
-    return NULL;
+    return nullptr;
   engine->is_native = m->is_native;
   struct worker *w = engine->idle;
-  if (w != NULL) {
+  if (w != nullptr) {
     engine->idle = w->next;
     return w;
   }
@@ -221,9 +221,9 @@ struct worker *engine_take_worker(const struct member *m, struct error *e)
   w = calloc(1, sizeof *w);
   (void)snprintf(to, sizeof to, P_tmpdir "/hearsay-%d-%p-to", (int)getpid(), (void *)w);
   (void)snprintf(from, sizeof from, P_tmpdir "/hearsay-%d-%p-from", (int)getpid(), (void *)w);
-  if (w == NULL) {
+  if (w == nullptr) {
     error_set(e, "out of memory");
-    return NULL;
+    return nullptr;
   }
   w->engine = engine;
   w->engine_pid = engine->process.pid;
@@ -233,7 +233,7 @@ struct worker *engine_take_worker(const struct member *m, struct error *e)
   if (result == 0)
     return w;
   discard(w);
-  return NULL;
+  return nullptr;
 }
 
 void engine_release_worker(struct worker *w)

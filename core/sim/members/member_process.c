@@ -43,7 +43,7 @@ static int start(struct member *m, struct error *e)
   struct outside *o = outside(m);
   o->taken = 0;
   o->progress_us = m->world->schedule.now_us;
-  if (getenv(STATEMENT_VARIABLE) == NULL)
+  if (getenv(STATEMENT_VARIABLE) == nullptr)
     (void)setenv(STATEMENT_VARIABLE, "1", 1);
   if (process_start(&o->process, m->words, e) != 0)
     return -1;
@@ -110,7 +110,7 @@ static void receive(struct member *m, struct slice line)
 
 static void free_process(struct member *m)
 {
-  if (m->endpoint != NULL) /* else it was never started */
+  if (m->endpoint != nullptr) /* else it was never started */
     kill_process(m);
   bytes_free(&outside(m)->line);
 }
@@ -184,7 +184,8 @@ static void read_clock(struct world *w)
 static int64_t find_timeout_us(struct world *w, int64_t until_us)
 {
   const struct heap_item *first = w->schedule.heap.first;
-  int64_t next_us = first != NULL && first->deadline_us < until_us ? first->deadline_us : until_us;
+  int64_t next_us =
+    first != nullptr && first->deadline_us < until_us ? first->deadline_us : until_us;
   int64_t timeout_us = next_us + w->real_start_us - system_clock_us(CLOCK_MONOTONIC);
   return timeout_us < LONGEST_WAIT_US ? timeout_us : LONGEST_WAIT_US;
 }
@@ -192,21 +193,21 @@ static int64_t find_timeout_us(struct world *w, int64_t until_us)
 static void wait_for_all(struct world *w, int64_t until_us)
 {
   nfds_t count = 0, i = 0;
-  for (const struct member *m = w->members; m != NULL; m = m->next)
+  for (const struct member *m = w->members; m != nullptr; m = m->next)
     count += PROCESS_FDS;
   struct pollfd *fds = calloc(count + 1, sizeof *fds);
-  if (fds == NULL) {
+  if (fds == nullptr) {
     world_fail(w, ENDING_NO_MEMORY, "out of memory");
     return;
   }
-  for (struct member *m = w->members; m != NULL; m = m->next, i += PROCESS_FDS)
+  for (struct member *m = w->members; m != nullptr; m = m->next, i += PROCESS_FDS)
     process_list(&outside(m)->process, fds + i);
   if (w->real_start_us == 0)
     w->real_start_us = system_clock_us(CLOCK_MONOTONIC) - w->schedule.now_us;
   int ready = system_poll(fds, count, find_timeout_us(w, until_us));
   read_clock(w);
   i = 0;
-  for (struct member *m = w->members; m != NULL; m = m->next, i += PROCESS_FDS) {
+  for (struct member *m = w->members; m != nullptr; m = m->next, i += PROCESS_FDS) {
     if (ready > 0 && (fds[i + PROCESS_OUT].revents != 0 || fds[i + PROCESS_ERR].revents != 0))
       read_output(m);
     watch_start(outside(m));

@@ -70,7 +70,7 @@ static struct slice take_lines(struct member *m, struct slice rest,
                                void (*take)(struct member *, struct slice))
 {
   const char *newline;
-  while (rest.length > 0 && (newline = memchr(rest.data, '\n', rest.length)) != NULL) {
+  while (rest.length > 0 && (newline = memchr(rest.data, '\n', rest.length)) != nullptr) {
     const size_t length = (size_t)(newline - rest.data);
     take(m, (struct slice){rest.data, length});
     rest = (struct slice){newline + 1, rest.length - length - 1};
@@ -83,7 +83,7 @@ static void keep_note(struct member *m, enum turn_note kind, const char *text)
 {
   const size_t size = strlen(text) + 1;
   struct member_note *note = malloc(sizeof *note + size);
-  if (note == NULL)
+  if (note == nullptr)
     return;
   *note = (struct member_note){m->notes, m->world->schedule.now_us, m->log.length, kind};
   memcpy(note->text, text, size);
@@ -104,7 +104,7 @@ static struct slice notes_of(struct slice err)
 static void take_disk_notes(struct member *m, struct slice rest)
 {
   const char *end;
-  while (rest.length > 0 && (end = memchr(rest.data, '\0', rest.length)) != NULL) {
+  while (rest.length > 0 && (end = memchr(rest.data, '\0', rest.length)) != nullptr) {
     if (rest.data[0] == TURN_NOTE_DISK && end >= rest.data + 3) {
       const unsigned call = (unsigned)(rest.data[1] - '0'),
                      outcome = (unsigned)(rest.data[2] - '0');
@@ -130,7 +130,7 @@ static void take_failure(struct member *m, enum ending code, const char *text)
 static void take_notes(struct program *v, struct slice rest)
 {
   const char *end;
-  while (rest.length > 0 && (end = memchr(rest.data, '\0', rest.length)) != NULL) {
+  while (rest.length > 0 && (end = memchr(rest.data, '\0', rest.length)) != nullptr) {
     if (rest.data[0] == TURN_NOTE_FAILURE && end > rest.data + 1)
       take_failure(&v->member, (enum ending)rest.data[1], rest.data + 2);
     else if (rest.data[0] == TURN_NOTE_SYNC)
@@ -162,7 +162,7 @@ static int end(struct program *v, struct error *e)
   struct turn_answer answer;
   struct slice bytes;
   schedule_cancel(&m->world->schedule, &v->answer);
-  if (v->worker == NULL)
+  if (v->worker == nullptr)
     return 0;
   if (engine_read(v->worker, sizeof answer, &bytes, e) != 0)
     return -1;
@@ -230,7 +230,7 @@ static int add_input(struct program *v, struct slice line)
 static void begin(struct program *v, enum turn_todo todo, struct slice line)
 {
   struct schedule *s = &v->member.world->schedule;
-  if (v->worker == NULL)
+  if (v->worker == nullptr)
     return;
   end_open_turn(v);
   enum { TURN_WORK = 10 }; /* a program's turn costs about as much as ten turns of a script */
@@ -287,7 +287,7 @@ static int start(struct member *m, struct error *e)
 {
   struct program *v = (struct program *)m;
   const uint64_t seed = m->world->network.options.seed ^ v->starts++ << 32;
-  if (v->worker == NULL && (v->worker = engine_take_worker(m, e)) == NULL) {
+  if (v->worker == nullptr && (v->worker = engine_take_worker(m, e)) == nullptr) {
     if (engine_ending(m->group) != ENDING_NOT_STARTED)
       return -1;
     world_blame(m, ENDING_NOT_STARTED, "could not be started: %s", e->text);
@@ -348,7 +348,7 @@ static const char *apply_damage(struct member *m, struct disk_damage damage, con
   end_open_turn(v);
   v->wake_us = m->is_server ? own_us(m) : wake_us; /* a server may have sockets to close */
   schedule_wake(m);
-  return m->notes != before && m->notes->kind == TURN_NOTE_DAMAGE ? m->notes->text : NULL;
+  return m->notes != before && m->notes->kind == TURN_NOTE_DAMAGE ? m->notes->text : nullptr;
 }
 
 /* A dump is a turn too, but unlike other turns it schedules no event and pins no processor. */
@@ -358,7 +358,7 @@ int member_dump(struct member *m, const char *folder, struct error *e)
   const struct turn_head head = {.todo = TURN_DUMP, .rule_bytes = (int64_t)strlen(folder) + 1};
   struct turn_answer answer;
   struct slice bytes;
-  if (v->worker == NULL || m->endpoint->is_waiting)
+  if (v->worker == nullptr || m->endpoint->is_waiting)
     return 0;
   end_open_turn(v);
   v->turn.length = 0;
@@ -391,11 +391,11 @@ static void free_program(struct member *m)
   if (m->is_running || v->answer.item.sequence != 0)
     kill_program(m);
   schedule_cancel(&m->world->schedule, &v->wake);
-  if (v->worker != NULL)
+  if (v->worker != nullptr)
     engine_release_worker(v->worker);
   bytes_free(&v->turn);
   unread_free(&v->unread);
-  while (m->notes != NULL) {
+  while (m->notes != nullptr) {
     struct member_note *note = m->notes;
     m->notes = note->older;
     free(note);

@@ -95,7 +95,7 @@ void process_kill(struct process *p)
   if (p->pid > 0) {
     (void)kill(-p->pid, SIGKILL); /* its children too */
     (void)kill(p->pid, SIGKILL);
-    while (waitpid(p->pid, NULL, 0) < 0 && errno == EINTR) {
+    while (waitpid(p->pid, nullptr, 0) < 0 && errno == EINTR) {
     }
   }
   p->pid = 0;
@@ -186,7 +186,7 @@ int process_read(struct process *p, enum process_stream stream)
   if (p->from[stream] < 0)
     return -1;
   char *into = lines_room(&p->lines[stream], READ_BYTES, &room);
-  if (into == NULL)
+  if (into == nullptr)
     return PROCESS_NO_MEMORY;
   ssize_t n = read(p->from[stream], into, room);
   if (n > 0) {
@@ -220,7 +220,7 @@ int process_ended(struct process *p, struct error *how)
   if (p->pid == 0)
     return -1;
   for (int i = 0; i < LAST_MOMENTS && !is_gone(p); i++)
-    (void)nanosleep(&moment, NULL);
+    (void)nanosleep(&moment, nullptr);
   if (!is_gone(p))
     return -1;
   (void)kill(-p->pid, SIGKILL); /* its children too */

@@ -7,13 +7,13 @@
 static int is_client(const struct world *w, struct slice name)
 {
   const struct endpoint *endpoint = network_find(&w->network, name);
-  return endpoint != NULL && endpoint->kind == ENDPOINT_CLIENT;
+  return endpoint != nullptr && endpoint->kind == ENDPOINT_CLIENT;
 }
 
 static int handles_request(const struct task *t)
 {
-  return t != NULL && t->kind == TASK_MESSAGE && t->figure != NULL && t->message.msg_id.is_there &&
-         !t->message.in_reply_to.is_there;
+  return t != nullptr && t->kind == TASK_MESSAGE && t->figure != nullptr &&
+         t->message.msg_id.is_there && !t->message.in_reply_to.is_there;
 }
 
 void requests_note_sent(struct member *m, const struct node *n, struct slice dest,
@@ -34,7 +34,7 @@ static void note_taken(struct member *m, const struct task *handler, struct slic
   struct request_type *counts = unanswered_type(&w->unanswered, type);
   if (is_client(w, src))
     unanswered_note_client_request(&w->unanswered, type, src, msg_id);
-  if (counts == NULL)
+  if (counts == nullptr)
     return;
   counts->from_clients += (uint64_t)is_client(w, src);
   unanswered_take(&w->unanswered, counts, src, msg_id);
@@ -45,7 +45,7 @@ static void note_empty_return(struct member *m, const struct task *handler, stru
   struct request_type *counts = unanswered_find(&m->world->unanswered, type);
   struct slice src;
   lua_Debug function;
-  if (counts == NULL)
+  if (counts == nullptr)
     return;
   if (counts->empty_returns == 0 && task_find_handler(handler->co, &function))
     (void)error_set(&counts->place, "%s:%d", function.short_src, function.currentline);
@@ -80,7 +80,7 @@ static void note_reply(struct member *m, const struct node *n, const struct task
   struct world *w = m->world;
   lua_Debug frame;
   struct error place;
-  if (asker == NULL) {
+  if (asker == nullptr) {
     late_replies_note_stray(&w->late_replies, slice_of(m->name), in_reply_to, n->line, n->now_us);
     return;
   }

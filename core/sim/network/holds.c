@@ -42,7 +42,7 @@ static int is_for(const struct hold *hold, struct slice line)
 static enum interception intercept(void *ctx, const struct endpoint *src,
                                    const struct endpoint *dest, uint64_t id, struct slice line)
 {
-  for (struct hold *hold = ((struct holds *)ctx)->newest; hold != NULL; hold = hold->next) {
+  for (struct hold *hold = ((struct holds *)ctx)->newest; hold != nullptr; hold = hold->next) {
     const int has_room = hold->kind == HOLD_ALL || hold->kept.length == 0;
     if (hold->src == src && hold->dest == dest && has_room && is_for(hold, line) &&
         keep(hold, id, line) && hold->kind != HOLD_COPY)
@@ -55,7 +55,7 @@ uint64_t holds_begin(struct holds *h, struct endpoint *src, struct endpoint *des
                      enum hold_kind kind, struct slice only)
 {
   struct hold *hold = malloc(sizeof *hold + only.length);
-  if (hold == NULL)
+  if (hold == nullptr)
     return 0;
   *hold =
     (struct hold){.next = h->newest, .number = ++h->count, .kind = kind, .src = src, .dest = dest};
@@ -79,9 +79,9 @@ static void unlink_and_free(struct hold **link)
 uint64_t holds_caught(const struct holds *h, uint64_t number, uint64_t *id)
 {
   const struct hold *hold = h->newest;
-  while (hold != NULL && hold->number != number)
+  while (hold != nullptr && hold->number != number)
     hold = hold->next;
-  if (hold == NULL || hold->kept.length == 0)
+  if (hold == nullptr || hold->kept.length == 0)
     return 0;
   struct header header;
   memcpy(&header, hold->kept.data, sizeof header);
@@ -92,10 +92,10 @@ uint64_t holds_caught(const struct holds *h, uint64_t number, uint64_t *id)
 int holds_end(struct holds *h, uint64_t number)
 {
   struct hold **link = &h->newest;
-  while (*link != NULL && (*link)->number != number)
+  while (*link != nullptr && (*link)->number != number)
     link = &(*link)->next;
   const struct hold *hold = *link;
-  if (hold == NULL)
+  if (hold == nullptr)
     return 0;
   int result = 0;
   struct header header;
@@ -111,6 +111,6 @@ int holds_end(struct holds *h, uint64_t number)
 
 void holds_free(struct holds *h)
 {
-  while (h->newest != NULL)
+  while (h->newest != nullptr)
     unlink_and_free(&h->newest);
 }

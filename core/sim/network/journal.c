@@ -28,7 +28,7 @@ void journal_record(struct network *n, const char *what, uint64_t id, const stru
                     struct slice line, int64_t queued_us)
 {
   n->fingerprint = hash_u64(n->fingerprint ^ (uint64_t)n->schedule->now_us ^ id << 32);
-  if (n->journal == NULL || (n->options.is_large && journal_is_long_request(src, line)))
+  if (n->journal == nullptr || (n->options.is_large && journal_is_long_request(src, line)))
     return;
   if (n->journal->length > JOURNAL_BYTES) {
     if (n->journal_full_us == 0)

@@ -12,7 +12,7 @@ void links_free(struct links *l)
 int links_set_regions(struct links *l, size_t count)
 {
   int64_t *between_us = calloc(count * count + 1, sizeof *between_us);
-  if (between_us == NULL)
+  if (between_us == nullptr)
     return -1;
   free(l->between_us);
   l->between_us = between_us;

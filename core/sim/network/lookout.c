@@ -20,15 +20,15 @@ static void observe(void *ctx, const struct endpoint *src, const struct endpoint
     return;
   if (l->count < LOOKOUT_SIGHTINGS)
     l->sightings[l->count++] = (struct sighting){src, dest, shape};
-  if (l->alarm != NULL)
+  if (l->alarm != nullptr)
     schedule_at(schedule, l->alarm, schedule->now_us);
-  l->alarm = NULL;
+  l->alarm = nullptr;
 }
 
 void lookout_start(struct lookout *l, struct network *n, int64_t gap_us)
 {
   l->gap_us = gap_us;
-  if (n->observe != NULL)
+  if (n->observe != nullptr)
     return;
   rng_init(&l->random, n->options.seed, "lookout");
   n->observe = observe;

@@ -51,14 +51,14 @@ void network_init(struct network *n, struct schedule *schedule,
 /* NULL is allowed. */
 static void release_body(struct long_body *body)
 {
-  if (body != NULL && --body->users == 0)
+  if (body != nullptr && --body->users == 0)
     free(body);
 }
 
 /* Frees a message that was delivered or dropped. NULL is allowed. */
 static void free_message(struct message *m)
 {
-  if (m == NULL)
+  if (m == nullptr)
     return;
   struct network *n = m->src->network;
   pileup_remove(&n->pileup, m->id, n->clients.sent);
@@ -71,7 +71,7 @@ static void free_message(struct message *m)
 static void stop_waiting(struct endpoint *e)
 {
   e->is_waiting = 0;
-  while (e->early.first != NULL) {
+  while (e->early.first != nullptr) {
     struct heap_item *item = heap_pop(&e->early);
     heap_insert(&e->queue, item, item->deadline_us);
   }
@@ -85,13 +85,13 @@ static void free_endpoint(struct endpoint *e)
 
 void network_free(struct network *n)
 {
-  for (struct endpoint *e = n->newest; e != NULL; e = e->next) {
+  for (struct endpoint *e = n->newest; e != nullptr; e = e->next) {
     stop_waiting(e);
-    while (e->queue.first != NULL)
+    while (e->queue.first != nullptr)
       free_message((struct message *)heap_pop(&e->queue)); /* a message begins with its item */
     free_message(e->under_way);
   }
-  for (struct endpoint *e = n->newest, *next; e != NULL; e = next) {
+  for (struct endpoint *e = n->newest, *next; e != nullptr; e = next) {
     next = e->next;
     free_endpoint(e);
   }
@@ -114,7 +114,7 @@ void network_free(struct network *n)
 struct endpoint *network_find(const struct network *n, struct slice name)
 {
   struct endpoint *e = map_get(&n->by_name, hash_bytes(name.data, name.length, 0));
-  while (e != NULL && !slice_equal(bytes_slice(&e->name), name))
+  while (e != nullptr && !slice_equal(bytes_slice(&e->name), name))
     e = e->next_same;
   return e;
 }
@@ -126,13 +126,13 @@ struct endpoint *network_add(struct network *n, enum endpoint_kind kind, struct 
 {
   uint64_t hash = hash_bytes(name.data, name.length, 0);
   struct endpoint *e = calloc(1, sizeof *e);
-  if (e == NULL)
-    return NULL;
+  if (e == nullptr)
+    return nullptr;
   e->next_same = map_get(&n->by_name, hash);
   if (bytes_append_slice(&e->name, name) != 0 || bytes_append_byte(&e->name, '\0') != 0 ||
       map_set(&n->by_name, hash, e) != 0) {
     free_endpoint(e);
-    return NULL;
+    return nullptr;
   }
   e->name.length = name.length;
   e->arrival.run = arrive;
@@ -170,7 +170,7 @@ static void note_drop(struct network *n, struct transit m, enum drop_reason reas
 {
   if (m.id < n->journaled_ids && n->drops.length <= JOURNAL_BYTES)
     drops_write(&n->drops, n->schedule->now_us, m.id, reason);
-  if (n->traffic != NULL)
+  if (n->traffic != nullptr)
     traffic_drop(n->traffic, &m, reason == DROP_PARTITION || reason == DROP_RECEIVER_DOWN);
 }
 
@@ -193,7 +193,7 @@ static enum drop_reason why_refused(const struct endpoint *dest, const struct me
  * that cannot be delivered. */
 static struct message *take(struct endpoint *dest, int64_t due_us)
 {
-  while (dest->queue.first != NULL && dest->queue.first->deadline_us <= due_us) {
+  while (dest->queue.first != nullptr && dest->queue.first->deadline_us <= due_us) {
     struct message *m = (struct message *)heap_pop(&dest->queue);
     const enum drop_reason reason = why_refused(dest, m);
     if (reason == DROP_NONE)
@@ -201,7 +201,7 @@ static struct message *take(struct endpoint *dest, int64_t due_us)
     note_drop(dest->network, transit_of(m, dest), reason);
     free_message(m);
   }
-  return NULL;
+  return nullptr;
 }
 
 /* Schedules the arrival of a receiver's next message. */
@@ -211,13 +211,13 @@ static void wait_for_next(struct endpoint *dest)
   if (dest->is_paused)
     return;
   if (!n->options.head_of_line) {
-    if (dest->queue.first != NULL)
+    if (dest->queue.first != nullptr)
       schedule_at(n->schedule, &dest->arrival, dest->queue.first->deadline_us);
     return;
   }
-  if (dest->under_way == NULL)
+  if (dest->under_way == nullptr)
     dest->under_way = take(dest, INT64_MAX);
-  if (dest->under_way == NULL || dest->arrival.item.sequence != 0)
+  if (dest->under_way == nullptr || dest->arrival.item.sequence != 0)
     return;
   const int64_t at_us = dest->under_way->item.deadline_us, wait_us = at_us - n->schedule->now_us;
   const int is_rounded = n->options.sleeps_ms && wait_us > 1000;
@@ -227,13 +227,13 @@ static void wait_for_next(struct endpoint *dest)
 static int is_intercepted(const struct endpoint *dest, const struct message *m, struct slice line)
 {
   struct network *n = dest->network;
-  if (n->intercept == NULL || network_is_spared(m->src, dest))
+  if (n->intercept == nullptr || network_is_spared(m->src, dest))
     return 0;
   const enum interception outcome = n->intercept(n->intercept_ctx, m->src, dest, m->id, line);
   const struct transit transit = transit_of(m, dest);
   if (outcome == INTERCEPT_DROP)
     note_drop(n, transit, DROP_TARGETED);
-  else if (outcome == INTERCEPT_HOLD && n->traffic != NULL)
+  else if (outcome == INTERCEPT_HOLD && n->traffic != nullptr)
     traffic_hold(n->traffic, &transit);
   return outcome != INTERCEPT_PASS;
 }
@@ -241,12 +241,12 @@ static int is_intercepted(const struct endpoint *dest, const struct message *m, 
 /* The line of a message, valid until the next one is delivered. No data on out of memory. */
 static struct slice line_of(struct network *n, const struct message *m)
 {
-  if (m->body == NULL)
+  if (m->body == nullptr)
     return (struct slice){m->line, m->length};
   n->joined.length = 0;
   if (bytes_append(&n->joined, m->line, m->length) != 0 ||
       bytes_append(&n->joined, m->body->text, m->body->length) != 0)
-    return (struct slice){0};
+    return (struct slice){};
   return bytes_slice(&n->joined);
 }
 
@@ -294,16 +294,16 @@ static void arrive(struct event *self)
   if (dest->is_paused)
     return; /* network_pause schedules it again */
   struct message *m = n->options.head_of_line ? dest->under_way : take(dest, n->schedule->now_us);
-  dest->under_way = NULL;
-  if (m != NULL && begin_download(dest, m))
-    m = NULL;
-  if (m != NULL && dest->is_closed) /* it was closed while it waited for this message */
+  dest->under_way = nullptr;
+  if (m != nullptr && begin_download(dest, m))
+    m = nullptr;
+  if (m != nullptr && dest->is_closed) /* it was closed while it waited for this message */
     note_drop(n, transit_of(m, dest), closed_reason(dest));
-  const struct slice line = m != NULL && !dest->is_closed ? line_of(n, m) : (struct slice){0};
-  if (line.data != NULL && !is_intercepted(dest, m, line)) {
+  const struct slice line = m != nullptr && !dest->is_closed ? line_of(n, m) : (struct slice){};
+  if (line.data != nullptr && !is_intercepted(dest, m, line)) {
     counts_for(n, m->src, dest)->received++;
     journal_record(n, "recv", m->id, m->src, line, 0);
-    if (n->traffic != NULL)
+    if (n->traffic != nullptr)
       measure_arrival(n, m, dest, line);
     n->delivered_id = m->id;
     n->delivered_hops = m->sending.hops;
@@ -363,13 +363,13 @@ void network_set_bandwidth(struct endpoint *e, double bytes_per_us)
   if (factor == 0 || out->free_us <= now_us)
     return;
   out->free_us = now_us + (out->free_us - now_us) * factor;
-  for (struct endpoint *dest = e->network->newest; dest != NULL; dest = dest->next) {
-    struct heap waiting = {0};
-    while (dest->queue.first != NULL) {
+  for (struct endpoint *dest = e->network->newest; dest != nullptr; dest = dest->next) {
+    struct heap waiting = {};
+    while (dest->queue.first != nullptr) {
       struct heap_item *item = heap_pop(&dest->queue);
       heap_insert(&waiting, item, retime((struct message *)item, e, factor));
     }
-    while (waiting.first != NULL) {
+    while (waiting.first != nullptr) {
       struct heap_item *item = heap_pop(&waiting);
       heap_insert(&dest->queue, item, item->deadline_us);
     }
@@ -381,13 +381,13 @@ void network_set_bandwidth(struct endpoint *e, double bytes_per_us)
 static struct long_body *share_body(struct network *n, struct slice *line)
 {
   const char *start = memchr(line->data + 1, '{', line->length - 1);
-  if (start == NULL)
-    return NULL;
+  if (start == nullptr)
+    return nullptr;
   const struct slice text = {start, line->length - (size_t)(start - line->data)};
-  if (n->body == NULL || !slice_equal(text, (struct slice){n->body->text, n->body->length})) {
+  if (n->body == nullptr || !slice_equal(text, (struct slice){n->body->text, n->body->length})) {
     struct long_body *body = malloc(sizeof *body + text.length);
-    if (body == NULL)
-      return NULL;
+    if (body == nullptr)
+      return nullptr;
     *body = (struct long_body){1, text.length};
     memcpy(body->text, text.data, text.length);
     release_body(n->body);
@@ -403,9 +403,9 @@ static int put(struct endpoint *src, struct endpoint *dest, uint64_t id, struct 
                struct sending sending, int64_t due_us)
 {
   struct long_body *body =
-    journal_is_long_request(src, line) ? share_body(src->network, &line) : NULL;
+    journal_is_long_request(src, line) ? share_body(src->network, &line) : nullptr;
   struct message *m = malloc(sizeof *m + line.length);
-  if (m == NULL) {
+  if (m == nullptr) {
     release_body(body);
     return -1;
   }
@@ -465,9 +465,9 @@ int network_send(struct network *n, struct endpoint *src, struct endpoint *dest,
   n->clients_bytes += src->kind == ENDPOINT_CLIENT ? line.length : 0;
   if (!is_clients && line.length > n->longest.length)
     n->longest = (struct network_longest){line.length, src, dest};
-  if (n->observe != NULL)
+  if (n->observe != nullptr)
     n->observe(n->observe_ctx, src, dest, line);
-  if (n->tap != NULL)
+  if (n->tap != nullptr)
     n->tap(n->tap_ctx, src, dest, line);
   const struct sending sending = is_clients ? at_once(now_us, line) : depart(src, dest, line);
   /* The journal has the message first, since `put` may drop it at once. */

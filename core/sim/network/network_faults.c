@@ -33,10 +33,10 @@ int network_is_cut(const struct endpoint *receiver, const struct endpoint *sende
     return 0;
   struct network *n = receiver->network;
   const uint64_t link = link_of(receiver, sender);
-  const int has_cut = n->cuts.count > 0 && map_get(&n->cuts, link) != NULL;
+  const int has_cut = n->cuts.count > 0 && map_get(&n->cuts, link) != nullptr;
   if (has_cut)
     (void)map_set(&n->cut_losses, link, (void *)((uintptr_t)map_get(&n->cut_losses, link) + 1));
-  return (n->walls.newest != NULL && walls_block(&n->walls, receiver->index, sender->index)) ||
+  return (n->walls.newest != nullptr && walls_block(&n->walls, receiver->index, sender->index)) ||
          has_cut;
 }
 
@@ -68,7 +68,7 @@ static int is_lost_by_fault(struct network *n, const struct endpoint *src,
 {
   const int is_peers = (src->kind == ENDPOINT_NODE || src->is_outside) &&
                        (dest->kind == ENDPOINT_NODE || dest->is_outside);
-  if (n->weak[NETWORK_LOSS].newest != NULL &&
+  if (n->weak[NETWORK_LOSS].newest != nullptr &&
       rng_unit(&n->fault_random[NETWORK_LOSS]) < n->weak_faults[NETWORK_LOSS] &&
       network_is_weak(NETWORK_LOSS, src, dest))
     return 1;

@@ -47,7 +47,7 @@ static void add_string(struct fields *f, struct slice name, struct slice text)
     return;
   }
   f->hash += hash;
-  if (text.length >= OPAQUE_BYTES && memchr(text.data, ' ', text.length) == NULL)
+  if (text.length >= OPAQUE_BYTES && memchr(text.data, ' ', text.length) == nullptr)
     f->payloads += hash_bytes(text.data, PATTERN_BYTES, hash + size_class(text.length));
 }
 
@@ -67,7 +67,7 @@ static void add_field(struct fields *f, struct slice line, struct slice name, si
 
 struct shape shape_of(struct slice line)
 {
-  struct fields f = {0};
+  struct fields f = {};
   int depth = 0;
   for (size_t at = 0; at < line.length; at++) {
     const char c = line.data[at];

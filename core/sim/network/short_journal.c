@@ -53,7 +53,7 @@ static int read_line(struct slice *text, struct slice *line)
   if (text->length == 0)
     return 0;
   const char *end = memchr(text->data, '\n', text->length);
-  *line = take(text, end == NULL ? text->length : (size_t)(end - text->data));
+  *line = take(text, end == nullptr ? text->length : (size_t)(end - text->data));
   (void)skip(text, SLICE("\n"));
   return 1;
 }
@@ -82,7 +82,7 @@ static int read_message(struct slice *text, struct event *e)
 {
   struct slice fields;
   if (!read_until(text, SLICE("\"message\":{\"src\":\""), &fields) ||
-      memchr(fields.data, '{', fields.length) != NULL ||
+      memchr(fields.data, '{', fields.length) != nullptr ||
       !read_until(text, SLICE("\",\"dest\":\""), &e->src) ||
       !read_until(text, SLICE("\",\"body\":"), &e->dest) || text->length < 2)
     return 0;
@@ -128,7 +128,7 @@ static int64_t collect_fates(struct fates *fates, const struct journal_texts *te
 {
   struct slice events = texts->events, drops = texts->drops, line;
   for (int64_t number = 1; read_line(&events, &line); number++) {
-    struct event e = {0};
+    struct event e = {};
     if (!read_event(&line, &e))
       return number;
     const struct fate arrival = {.id = e.id, .time_us = e.time_us};
@@ -136,7 +136,7 @@ static int64_t collect_fates(struct fates *fates, const struct journal_texts *te
       return -1;
   }
   while (read_line(&drops, &line)) {
-    struct fate drop = {0};
+    struct fate drop = {};
     if (read_drop(&line, &drop) && bytes_append(&fates->list, &drop, sizeof drop) != 0)
       return -1;
   }
@@ -228,12 +228,12 @@ static int write_string(struct bytes *out, struct slice text)
 static int write_fates(struct bytes *out, const struct fate *fate, int64_t start_us)
 {
   int result = 0;
-  if (fate != NULL && fate->reason.length > 0) {
-    while (fate->next != NULL)
+  if (fate != nullptr && fate->reason.length > 0) {
+    while (fate->next != nullptr)
       fate = fate->next;
     return write_string(out, fate->reason);
   }
-  for (; fate != NULL && fate->reason.length == 0; fate = fate->next) {
+  for (; fate != nullptr && fate->reason.length == 0; fate = fate->next) {
     result |= bytes_append_byte(out, ',');
     result |= write_time(out, fate->time_us, start_us);
   }
@@ -254,7 +254,7 @@ static int write_message(struct bytes *out, const struct event *send, const stru
   result |= write_string(out, send->dest);
   result |= bytes_append_byte(out, ',');
   const int cuts_lists = send->body.length > LIST_BYTES && is_client(send->dest);
-  if (cuts_lists || memchr(send->body.data, ' ', send->body.length) != NULL)
+  if (cuts_lists || memchr(send->body.data, ' ', send->body.length) != nullptr)
     result |= write_body(out, send->body, cuts_lists);
   else /* most bodies need no change, and one copy is much faster */
     result |= bytes_append_slice(out, send->body);
@@ -268,7 +268,7 @@ static int write_messages(struct bytes *out, const struct journal_texts *texts,
   struct slice events = texts->events, line, separator = SLICE("");
   int result = bytes_append_byte(out, '[');
   while (result == 0 && read_line(&events, &line)) {
-    struct event e = {0};
+    struct event e = {};
     if (read_event(&line, &e) && e.is_send) {
       result |= bytes_append_slice(out, separator);
       result |= write_message(out, &e, fates, texts->start_us);
@@ -280,7 +280,7 @@ static int write_messages(struct bytes *out, const struct journal_texts *texts,
 
 int64_t short_journal_write(struct bytes *out, const struct journal_texts *texts)
 {
-  struct fates fates = {0};
+  struct fates fates = {};
   int64_t result = collect_fates(&fates, texts);
   if (result == 0)
     result = write_messages(out, texts, &fates);

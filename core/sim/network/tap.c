@@ -15,9 +15,9 @@ static void note(void *ctx, const struct endpoint *src, const struct endpoint *d
   /* On out of memory, the message is not recorded. */
   (void)bytes_append(&t->messages, &message, sizeof message);
   struct schedule *schedule = src->network->schedule;
-  if (t->alarm != NULL)
+  if (t->alarm != nullptr)
     schedule_at(schedule, t->alarm, schedule->now_us);
-  t->alarm = NULL;
+  t->alarm = nullptr;
 }
 
 void tap_start(struct tap *t, struct network *n)
@@ -28,7 +28,7 @@ void tap_start(struct tap *t, struct network *n)
 
 void tap_stop(struct tap *t, struct network *n)
 {
-  n->tap = NULL;
+  n->tap = nullptr;
   bytes_free(&t->messages);
-  *t = (struct tap){0};
+  *t = (struct tap){};
 }

@@ -4,7 +4,7 @@
 
 void walls_free(struct walls *w)
 {
-  while (w->newest != NULL) {
+  while (w->newest != nullptr) {
     struct wall *wall = w->newest;
     w->newest = wall->older;
     free(wall);
@@ -14,8 +14,8 @@ void walls_free(struct walls *w)
 struct wall *walls_add(struct walls *w, size_t count)
 {
   struct wall *wall = calloc(1, sizeof *wall + count);
-  if (wall == NULL)
-    return NULL;
+  if (wall == nullptr)
+    return nullptr;
   wall->older = w->newest;
   wall->number = ++w->last_number;
   wall->count = count;
@@ -26,10 +26,10 @@ struct wall *walls_add(struct walls *w, size_t count)
 uint64_t walls_remove(struct walls *w, int64_t number)
 {
   struct wall **link = &w->newest;
-  while (*link != NULL && (*link)->number != number)
+  while (*link != nullptr && (*link)->number != number)
     link = &(*link)->older;
   struct wall *wall = *link;
-  if (wall == NULL)
+  if (wall == nullptr)
     return 0;
   const uint64_t blocked = wall->blocked;
   *link = wall->older;
@@ -40,7 +40,7 @@ uint64_t walls_remove(struct walls *w, int64_t number)
 int walls_block(struct walls *w, size_t receiver, size_t sender)
 {
   int is_blocked = 0;
-  for (struct wall *wall = w->newest; wall != NULL; wall = wall->older)
+  for (struct wall *wall = w->newest; wall != nullptr; wall = wall->older)
     if (receiver < wall->count && sender < wall->count &&
         (wall->roles[receiver] & WALL_RECEIVER) != 0 && (wall->roles[sender] & WALL_SENDER) != 0) {
       wall->blocked++;

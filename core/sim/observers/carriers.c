@@ -14,7 +14,7 @@ void carriers_init(struct carriers *c, size_t nodes, struct slice giving_type)
 
 void carriers_free(struct carriers *c)
 {
-  for (struct carried_value *v = c->first, *next; v != NULL; v = next) {
+  for (struct carried_value *v = c->first, *next; v != nullptr; v = next) {
     next = v->next;
     for (int i = 0; i < CARRIERS_FIELDS; i++)
       free(v->arrivals[i]);
@@ -47,13 +47,13 @@ void carriers_give(struct carriers *c, struct slice line, size_t to, int64_t now
       numbers_count(&c->numbers) != 1)
     return;
   const int64_t integer = numbers_at(&c->numbers, 0).integer;
-  if (integer < 0 || carriers_find(c, integer) != NULL) {
+  if (integer < 0 || carriers_find(c, integer) != nullptr) {
     c->problem = CARRIERS_UNCLEAR_VALUES;
     return;
   }
   struct carried_value *v = calloc(1, sizeof *v);
   int64_t *held_us = calloc(c->nodes, sizeof *held_us);
-  if (v == NULL || held_us == NULL || map_set(&c->by_integer, (uint64_t)integer, v) != 0) {
+  if (v == nullptr || held_us == nullptr || map_set(&c->by_integer, (uint64_t)integer, v) != 0) {
     free(v);
     free(held_us);
     c->problem = CARRIERS_NO_MEMORY;
@@ -61,7 +61,7 @@ void carriers_give(struct carriers *c, struct slice line, size_t to, int64_t now
   }
   *v = (struct carried_value){integer, c->by_integer.count - 1, to, now_us, .held_us = held_us};
   held_us[to] = now_us;
-  *(c->last != NULL ? &c->last->next : &c->first) = v;
+  *(c->last != nullptr ? &c->last->next : &c->first) = v;
   c->last = v;
 }
 
@@ -87,11 +87,11 @@ static void rule_out(struct carriers *c, uint64_t key, struct carrier_field *fie
 {
   if (map_set(&c->by_path, key, &ruled_out) != 0)
     c->problem = CARRIERS_NO_MEMORY;
-  if (field == NULL)
+  if (field == nullptr)
     return;
   const ptrdiff_t i = field - c->fields;
   const uint32_t others = ~bit_of(c, field);
-  *field = (struct carrier_field){0};
+  *field = (struct carrier_field){};
   c->used &= others;
   for (struct carrier_field *f = c->fields; f < c->fields + CARRIERS_FIELDS; f++)
     f->beside &= others;
@@ -100,9 +100,9 @@ static void rule_out(struct carriers *c, uint64_t key, struct carrier_field *fie
     *h =
       (struct copy_history){h->field & others, h->held == UINT32_MAX ? h->held : h->held & others,
                             h->delivered & others, h->received & others};
-  for (struct carried_value *v = c->first; v != NULL; v = v->next) {
+  for (struct carried_value *v = c->first; v != nullptr; v = v->next) {
     free(v->arrivals[i]);
-    v->arrivals[i] = NULL;
+    v->arrivals[i] = nullptr;
     v->copies[i] = 0;
   }
 }
@@ -113,12 +113,12 @@ static struct carrier_field *add_field(struct carriers *c, struct number_found n
 {
   if (c->used == UINT32_MAX) {
     c->problem = CARRIERS_TOO_MANY_FIELDS;
-    return NULL;
+    return nullptr;
   }
   struct carrier_field *f = &c->fields[__builtin_ctz(~c->used)];
   if (map_set(&c->by_path, key_of(c, n), f) != 0) {
     c->problem = CARRIERS_NO_MEMORY;
-    return NULL;
+    return nullptr;
   }
   *f = (struct carrier_field){1, (int)(n.path & 1), c->numbers.type, .serial = ++c->fields_added,
                               .soonest_repeat_us = INT64_MAX};
@@ -153,7 +153,7 @@ static void mark_delivered(struct carriers *c, const struct carried_value *v, in
 static inline int was_delivered(const struct carriers *c, const struct carried_value *v, int field,
                                 const struct passage *p)
 {
-  if (v->arrivals[field] == NULL || v->arrivals[field][p->to].at_us == 0)
+  if (v->arrivals[field] == nullptr || v->arrivals[field][p->to].at_us == 0)
     return 0;
   if (v->arrivals[field][p->to].from == p->from)
     return 1;
@@ -171,7 +171,7 @@ static struct copy_history history_of(const struct carriers *c, const struct car
   for (uint32_t rest = c->used; rest != 0; rest &= rest - 1) {
     const int i = __builtin_ctz(rest);
     const struct arrival *at = v->arrivals[i];
-    if (at == NULL)
+    if (at == nullptr)
       continue;
     const uint32_t bit = (uint32_t)1 << i;
     if (at[p->to].at_us != 0) {
@@ -233,11 +233,11 @@ static void note_arrival(struct carriers *c, struct carried_value *v, int field,
     return;
   }
   add_history(c, history_of(c, v, field, p));
-  if (v->arrivals[field] == NULL) {
+  if (v->arrivals[field] == nullptr) {
     v->arrivals[field] = calloc(c->nodes, sizeof(struct arrival));
     c->fields[field].values++;
   }
-  if (v->arrivals[field] == NULL) {
+  if (v->arrivals[field] == nullptr) {
     c->problem = CARRIERS_NO_MEMORY;
     return;
   }
@@ -251,7 +251,7 @@ static void note_arrival(struct carriers *c, struct carried_value *v, int field,
 
 static int could_send(const struct carried_value *v, size_t node, int64_t sent_us)
 {
-  return v != NULL && v->held_us[node] != 0 && v->held_us[node] <= sent_us;
+  return v != nullptr && v->held_us[node] != 0 && v->held_us[node] <= sent_us;
 }
 
 uint32_t carriers_take(struct carriers *c, struct slice line, const struct passage *p)
@@ -260,7 +260,7 @@ uint32_t carriers_take(struct carriers *c, struct slice line, const struct passa
   c->histories.length = 0;
   if (scan(c, line) != 0)
     return 0;
-  void *known = NULL; /* the previous number's field, which the items of a list share */
+  void *known = nullptr; /* the previous number's field, which the items of a list share */
   for (size_t i = 0; i < numbers_count(&c->numbers) && c->problem == CARRIERS_OK; i++) {
     const struct number_found n = numbers_at(&c->numbers, i);
     if (i == 0 || n.path != numbers_at(&c->numbers, i - 1).path)
@@ -272,7 +272,7 @@ uint32_t carriers_take(struct carriers *c, struct slice line, const struct passa
       rule_out(c, key_of(c, n), known);
       known = &ruled_out;
       mask &= c->used;
-    } else if (known != NULL || (known = add_field(c, n)) != NULL) {
+    } else if (known != nullptr || (known = add_field(c, n)) != nullptr) {
       note_arrival(c, v, (int)((struct carrier_field *)known - c->fields), p);
       mask |= bit_of(c, known);
     }
@@ -313,7 +313,7 @@ size_t carriers_count(struct carriers *c, struct slice line)
     return 0;
   for (size_t i = 0; i < numbers_count(&c->numbers); i++) {
     const struct number_found n = numbers_at(&c->numbers, i);
-    if (map_get(&c->by_path, key_of(c, n)) != &ruled_out && carriers_find(c, n.integer) != NULL)
+    if (map_get(&c->by_path, key_of(c, n)) != &ruled_out && carriers_find(c, n.integer) != nullptr)
       count++;
   }
   return count;
@@ -361,7 +361,7 @@ int carriers_trace(const struct carriers *c, const struct carried_value *v, uint
 {
   for (size_t node = 0; node < c->nodes; node++) {
     const int field = first_field(v, mask, node);
-    out[node] = (struct reached){field < 0 ? (struct arrival){0} : v->arrivals[field][node], 0};
+    out[node] = (struct reached){field < 0 ? (struct arrival){} : v->arrivals[field][node], 0};
     *first_fields |= field < 0 ? 0 : (uint32_t)1 << field;
   }
   out[v->origin] = (struct reached){{.at_us = v->given_us, .from = (uint32_t)v->origin}, 0};

@@ -41,6 +41,6 @@ int copies_confirm(const struct copies *c, const struct statement *s)
 {
   struct slice node = s->value;
   const uintptr_t number = take_number(&node);
-  return map_get(&c->highest, key_of(node, SLICE(""))) == NULL ||
+  return map_get(&c->highest, key_of(node, SLICE(""))) == nullptr ||
          (uintptr_t)map_get(&c->highest, key_of(node, s->subject)) > number;
 }

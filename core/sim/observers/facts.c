@@ -12,7 +12,7 @@ enum { MAX_VALUE = 1 << 20, MAX_LONG_BYTES = 64 << 20 };
 void facts_free(struct facts *f)
 {
   for (int kind = 0; kind < STATEMENT_KINDS; kind++)
-    while (f->oldest[kind] != NULL) {
+    while (f->oldest[kind] != nullptr) {
       struct fact *next = f->oldest[kind]->next;
       free(f->oldest[kind]);
       f->oldest[kind] = next;
@@ -61,8 +61,8 @@ static struct fact *new_fact(struct facts *f, const struct statement *s, const c
   const int has_room = s->value.length <= MAX_VALUE && f->long_bytes < MAX_LONG_BYTES;
   const size_t more = has_room ? s->value.length - kept_length(s->value) : 0;
   struct fact *fact = malloc(size + more);
-  if (fact == NULL)
-    return NULL;
+  if (fact == nullptr)
+    return nullptr;
   *fact = (struct fact){.statement = *s,
                         .node = node,
                         .time_us = now_us,
@@ -82,12 +82,12 @@ static struct fact *new_fact(struct facts *f, const struct statement *s, const c
  * -1. */
 static int add(struct facts *f, uint64_t key, struct fact *fact)
 {
-  if (fact == NULL || map_set(&f->by_subject, key, fact) != 0) {
+  if (fact == nullptr || map_set(&f->by_subject, key, fact) != 0) {
     free(fact);
     return -1;
   }
   const enum statement_kind kind = fact->statement.kind;
-  *(f->newest[kind] == NULL ? &f->oldest[kind] : &f->newest[kind]->next) = fact;
+  *(f->newest[kind] == nullptr ? &f->oldest[kind] : &f->newest[kind]->next) = fact;
   f->newest[kind] = fact;
   return 0;
 }
@@ -99,7 +99,7 @@ static int take_serving(struct facts *f, const struct statement *s, const char *
   static const char room[MAX_TEXT];
   const uint64_t key = hash_of(s->subject, hash_of(slice_of(node), s->kind));
   struct fact *fact = map_get(&f->by_subject, key);
-  if (fact == NULL) {
+  if (fact == nullptr) {
     if (f->size_bytes >= MAX_BYTES)
       return 0;
     struct statement blank = *s;
@@ -116,7 +116,7 @@ static int take_serving(struct facts *f, const struct statement *s, const char *
 
 void facts_forget_serving(struct facts *f, const char *node)
 {
-  for (struct fact *fact = f->oldest[STATEMENT_SERVING]; fact != NULL; fact = fact->next)
+  for (struct fact *fact = f->oldest[STATEMENT_SERVING]; fact != nullptr; fact = fact->next)
     if (fact->node == node)
       fact->statement.value.length = 0;
 }
@@ -124,7 +124,7 @@ void facts_forget_serving(struct facts *f, const char *node)
 int facts_take(struct facts *f, const struct statement *s, const char *node, int64_t now_us)
 {
   const uint64_t key = hash_of(s->subject, s->kind);
-  struct fact *known = NULL;
+  struct fact *known = nullptr;
   const int is_claim = s->kind == STATEMENT_CLAIM || s->kind == STATEMENT_REPLICA;
   if (s->kind == STATEMENT_SERVING)
     return take_serving(f, s, node, now_us);
@@ -133,7 +133,7 @@ int facts_take(struct facts *f, const struct statement *s, const char *node, int
   if (s->kind == STATEMENT_ALWAYS || s->kind == STATEMENT_COUNTED) {
     if (s->kind == STATEMENT_ALWAYS ? statement_holds(s) : copies_confirm(&f->copies, s))
       return 0;
-  } else if ((known = map_get(&f->by_subject, key)) == NULL) {
+  } else if ((known = map_get(&f->by_subject, key)) == nullptr) {
     if (f->size_bytes < MAX_BYTES)
       return add(f, key, new_fact(f, s, node, now_us));
     f->full_us = f->full_us == 0 ? now_us : f->full_us;
@@ -143,10 +143,10 @@ int facts_take(struct facts *f, const struct statement *s, const char *node, int
     known->has_held |= statement_holds(s);
     return 0;
   }
-  if (f->broken == NULL) {
+  if (f->broken == nullptr) {
     f->broken = new_fact(f, s, node, now_us);
     f->contradicted = known;
   }
   f->broken_count++;
-  return f->broken == NULL ? -1 : 1;
+  return f->broken == nullptr ? -1 : 1;
 }

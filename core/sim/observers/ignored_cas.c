@@ -18,7 +18,7 @@ static void *read_state(struct ignored_cas *c)
 
 static void *state_of(const struct ignored_cas *c, const void *task)
 {
-  return c->tasks.count > 0 ? map_get(&c->tasks, (uintptr_t)task) : NULL;
+  return c->tasks.count > 0 ? map_get(&c->tasks, (uintptr_t)task) : nullptr;
 }
 
 void ignored_cas_free(struct ignored_cas *c)
@@ -55,7 +55,7 @@ void ignored_cas_note_sent(struct ignored_cas *c, const void *task, struct slice
 {
   void *state = state_of(c, task);
   if (is_store(dest)) {
-    if (state == NULL) {
+    if (state == nullptr) {
       if (has_text(line, "\"type\":\"read\""))
         (void)map_set(&c->tasks, (uintptr_t)task, read_state(c));
     } else if (has_text(line, "\"type\":\"cas\"") && has_text(line, "\"msg_id\":")) {
@@ -65,7 +65,7 @@ void ignored_cas_note_sent(struct ignored_cas *c, const void *task, struct slice
     }
     return;
   }
-  if (state == NULL || state == open_state(c) || state == read_state(c))
+  if (state == nullptr || state == open_state(c) || state == read_state(c))
     return;
   struct failed_cas *failed = state;
   if (is_acknowledgement(line, failed->type)) {

@@ -16,7 +16,7 @@ struct expired_call {
 void late_replies_free(struct late_replies *l)
 {
   free(l->expired);
-  l->expired = NULL;
+  l->expired = nullptr;
 }
 
 static uint64_t key_of(struct slice node, int64_t msg_id)
@@ -29,14 +29,14 @@ static struct late_line *find_line(struct late_replies *l, const char *file, int
   for (size_t i = 0; i < l->count; i++)
     if (l->lines[i].line == line && strcmp(l->lines[i].file.text, file) == 0)
       return &l->lines[i];
-  return NULL;
+  return nullptr;
 }
 
 /* Returns the entry of a call's line, and adds it if it is new. Returns NULL if there is no room. */
 static struct late_line *line_of(struct late_replies *l, const struct timed_out_call *call)
 {
   struct late_line *line = find_line(l, call->file, call->line);
-  if (line != NULL || l->count == LATE_REPLIES_LINES)
+  if (line != nullptr || l->count == LATE_REPLIES_LINES)
     return line;
   line = &l->lines[l->count++];
   (void)error_set(&line->file, "%s", call->file);
@@ -46,9 +46,9 @@ static struct late_line *line_of(struct late_replies *l, const struct timed_out_
 
 void late_replies_note_time_out(struct late_replies *l, const struct timed_out_call *call)
 {
-  if (l->expired == NULL)
+  if (l->expired == nullptr)
     l->expired = calloc(EXPIRED_CALLS, sizeof *l->expired);
-  if (l->expired == NULL)
+  if (l->expired == nullptr)
     return;
   const uint64_t key = key_of(call->node, call->msg_id);
   l->expired[key % EXPIRED_CALLS] = (struct expired_call){
@@ -77,14 +77,14 @@ static int is_time_out_error(struct slice reply)
 void late_replies_note_stray(struct late_replies *l, struct slice node, int64_t in_reply_to,
                              struct slice reply, int64_t node_us)
 {
-  if (l->expired == NULL)
+  if (l->expired == nullptr)
     return;
   const uint64_t key = key_of(node, in_reply_to);
   struct expired_call *call = &l->expired[key % EXPIRED_CALLS];
   struct late_line *line = call->line;
-  if (line == NULL || call->key != key)
+  if (line == nullptr || call->key != key)
     return;
-  call->line = NULL; /* a copy of this reply does not count again */
+  call->line = nullptr; /* a copy of this reply does not count again */
   if (is_time_out_error(reply))
     return;
   const int64_t reply_us = node_us - call->sent_us;

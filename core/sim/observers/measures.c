@@ -10,7 +10,7 @@
 
 void measures_free(struct measures *m)
 {
-  while (m->oldest != NULL) {
+  while (m->oldest != nullptr) {
     struct series *next = m->oldest->next;
     bytes_free(&m->oldest->readings);
     free(m->oldest);
@@ -42,12 +42,12 @@ static struct series *series_of(struct measures *m, struct slice name, int group
 {
   const uint64_t key = key_of(name, group);
   struct series *s = map_get(&m->by_name, key);
-  if (s != NULL)
+  if (s != nullptr)
     return s;
   s = calloc(1, sizeof *s + name.length);
-  if (s == NULL || map_set(&m->by_name, key, s) != 0) {
+  if (s == nullptr || map_set(&m->by_name, key, s) != 0) {
     free(s);
-    return NULL;
+    return nullptr;
   }
   s->group = group;
   s->min = INFINITY;
@@ -55,7 +55,7 @@ static struct series *series_of(struct measures *m, struct slice name, int group
   s->name_length = name.length;
   memcpy(s->name, name.data, name.length);
   rng_init(&s->random, key, "measures");
-  *(m->newest == NULL ? &m->oldest : &m->newest->next) = s;
+  *(m->newest == nullptr ? &m->oldest : &m->newest->next) = s;
   m->newest = s;
   m->names += group == MEASURES_ALL;
   return s;
@@ -65,7 +65,7 @@ static struct series *series_of(struct measures *m, struct slice name, int group
  * failed. */
 static int record(struct series *s, struct reading r)
 {
-  if (s == NULL || (s->count < MEASURES_KEPT && bytes_append(&s->readings, &r, sizeof r) != 0))
+  if (s == nullptr || (s->count < MEASURES_KEPT && bytes_append(&s->readings, &r, sizeof r) != 0))
     return -1;
   s->count++;
   s->sum += r.value;
@@ -85,9 +85,10 @@ static const char *why_refused(const struct measures *m, const struct statement 
     return "expected a name of 1 to 100 bytes";
   if (!read_number(s->value, value))
     return "expected a finite number, without a unit";
-  if (m->names == MEASURES_NAMES && map_get(&m->by_name, key_of(s->subject, MEASURES_ALL)) == NULL)
+  if (m->names == MEASURES_NAMES &&
+      map_get(&m->by_name, key_of(s->subject, MEASURES_ALL)) == nullptr)
     return "a run can have at most 100 metric names";
-  return NULL;
+  return nullptr;
 }
 
 static int quoted_length(struct slice s)
@@ -100,7 +101,7 @@ int measures_take(struct measures *m, const struct statement *s, const char *nod
 {
   struct reading r = {.time_us = now_us, .node = node};
   const char *why = why_refused(m, s, &r.value);
-  if (why != NULL) {
+  if (why != nullptr) {
     if (m->refused_count++ == 0) {
       m->refused_node = node;
       error_set(&m->refusal, "%.*s = %.*s: %s", quoted_length(s->subject), s->subject.data,

@@ -28,9 +28,9 @@ static void *poll_memory(void *argument)
 {
   for (;;) {
     const struct timespec pause = {0, POLL_NS};
-    struct rusage usage = {0};
+    struct rusage usage = {};
     size_t written;
-    (void)nanosleep(&pause, NULL);
+    (void)nanosleep(&pause, nullptr);
     (void)getrusage(RUSAGE_SELF, &usage);
     (void)pthread_mutex_lock(&watch.lock);
     if ((uint64_t)usage.ru_maxrss * MAXRSS_BYTES > watch.max_bytes) {
@@ -55,8 +55,8 @@ static int start(void)
   (void)pthread_attr_setdetachstate(&attributes, PTHREAD_CREATE_DETACHED);
   (void)sigfillset(&all);
   (void)pthread_sigmask(SIG_SETMASK, &all, &before);
-  const int is_started = pthread_create(&thread, &attributes, poll_memory, NULL) == 0;
-  (void)pthread_sigmask(SIG_SETMASK, &before, NULL);
+  const int is_started = pthread_create(&thread, &attributes, poll_memory, nullptr) == 0;
+  (void)pthread_sigmask(SIG_SETMASK, &before, nullptr);
   (void)pthread_attr_destroy(&attributes);
   return is_started;
 }

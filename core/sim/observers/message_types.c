@@ -16,9 +16,9 @@ struct message_pattern {
 
 void message_types_free(struct message_types *t)
 {
-  for (struct message_type *type = t->first, *next_type; type != NULL; type = next_type) {
+  for (struct message_type *type = t->first, *next_type; type != nullptr; type = next_type) {
     next_type = type->next;
-    for (struct message_pattern *p = type->patterns, *next; p != NULL; p = next) {
+    for (struct message_pattern *p = type->patterns, *next; p != nullptr; p = next) {
       next = p->next;
       free(p);
     }
@@ -35,8 +35,8 @@ static struct message_type *add_type(struct message_types *t, enum message_route
                                      struct slice name)
 {
   struct message_type *type = malloc(sizeof *type + name.length);
-  if (type == NULL)
-    return NULL;
+  if (type == nullptr)
+    return nullptr;
   *type = (struct message_type){.next = t->first, .route = route, .name_length = name.length};
   if (name.length > 0)
     memcpy(type->name, name.data, name.length);
@@ -51,14 +51,14 @@ static struct message_type *type_of(struct message_types *t, enum message_route 
   const struct slice name = numbers_type_name(line, &t->scratch);
   const uint64_t key = numbers_type(name) + route;
   struct message_type *type = map_get(&t->by_name, key);
-  if (type != NULL)
+  if (type != nullptr)
     return type;
   if (t->named[route] < MESSAGE_TYPES_NAMED) {
     t->named[route]++;
     type = add_type(t, route, name);
-    return type != NULL && map_set(&t->by_name, key, type) == 0 ? type : NULL;
+    return type != nullptr && map_set(&t->by_name, key, type) == 0 ? type : nullptr;
   }
-  if (t->rest[route] == NULL && (t->rest[route] = add_type(t, route, SLICE(""))) != NULL)
+  if (t->rest[route] == nullptr && (t->rest[route] = add_type(t, route, SLICE(""))) != nullptr)
     t->rest[route]->is_rest = 1;
   return t->rest[route];
 }
@@ -66,7 +66,7 @@ static struct message_type *type_of(struct message_types *t, enum message_route 
 void message_types_send(struct message_types *t, enum message_route route, struct slice line)
 {
   struct message_type *type = type_of(t, route, line);
-  if (type == NULL)
+  if (type == nullptr)
     t->is_broken = 1;
   else
     type->sent++;
@@ -91,7 +91,7 @@ void message_types_deliver(struct message_types *t, enum message_route route, ui
                            struct slice line)
 {
   struct message_type *type = type_of(t, route, line);
-  if (type == NULL)
+  if (type == nullptr)
     t->is_broken = 1;
   else if (is_first_delivery(t, id))
     type->delivered++;
@@ -111,12 +111,12 @@ static struct message_pattern *pattern_of(struct message_types *t, struct messag
                     ((uint64_t)h->delivered << 32 | h->received));
   }
   struct message_pattern *p = map_get(&t->by_pattern, key);
-  if (p != NULL)
+  if (p != nullptr)
     return p;
   p = malloc(sizeof *p + c->histories.length);
-  if (p == NULL || map_set(&t->by_pattern, key, p) != 0) {
+  if (p == nullptr || map_set(&t->by_pattern, key, p) != 0) {
     free(p);
-    return NULL;
+    return nullptr;
   }
   *p = (struct message_pattern){type->patterns, 0, c->fields_added, count};
   if (count > 0)
@@ -130,13 +130,13 @@ void message_types_deliver_taken(struct message_types *t, uint64_t id, struct sl
 {
   if (!is_first_delivery(t, id))
     return;
-  struct message_type *type = NULL;
+  struct message_type *type = nullptr;
   if (c->problem == CARRIERS_OK) /* reuse the type that carriers_take has just scanned */
     type = map_get(&t->by_name, c->numbers.type + ROUTE_NODES);
-  if (type == NULL)
+  if (type == nullptr)
     type = type_of(t, ROUTE_NODES, line);
-  struct message_pattern *p = type == NULL ? NULL : pattern_of(t, type, c);
-  if (p == NULL) {
+  struct message_pattern *p = type == nullptr ? nullptr : pattern_of(t, type, c);
+  if (p == nullptr) {
     t->is_broken = 1;
     return;
   }
@@ -170,9 +170,9 @@ static uint32_t fields_of(const struct message_pattern *p, const struct carriers
 struct message_classes message_types_classify(const struct message_type *type,
                                               const struct carriers *c, uint32_t mask)
 {
-  struct message_classes classes = {0};
+  struct message_classes classes = {};
   uint32_t resent_fields = 0;
-  for (const struct message_pattern *p = type->patterns; p != NULL; p = p->next) {
+  for (const struct message_pattern *p = type->patterns; p != nullptr; p = p->next) {
     const uint32_t candidates = fields_of(p, c);
     enum message_class first = MESSAGE_WITHOUT_VALUES;
     uint32_t present = 0;

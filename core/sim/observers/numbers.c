@@ -54,7 +54,7 @@ static int scan_array(struct numbers *n, struct json_reader *r, uint64_t path, i
 
 static int scan_object(struct numbers *n, struct json_reader *r, uint64_t path)
 {
-  struct slice key = {0};
+  struct slice key = {};
   int more = json_enter(r) == 0 ? json_next_key(r, &key) : -1;
   for (; more == 1; more = json_next_key(r, &key))
     if (scan_field(n, r, path, key) != 0)
@@ -93,7 +93,7 @@ uint64_t numbers_type(struct slice type)
 
 static int scan_body(struct numbers *n, struct json_reader *r)
 {
-  struct slice key = {0}, type = {0};
+  struct slice key = {}, type = {};
   int more = json_enter(r) == 0 ? json_next_key(r, &key) : -1;
   for (; more == 1; more = json_next_key(r, &key)) {
     int result;
@@ -118,7 +118,7 @@ static int scan_body(struct numbers *n, struct json_reader *r)
  * name and a value of this kind. Returns whether there is such a field. */
 static inline int find_field(struct json_reader *r, struct slice name, enum json_kind kind)
 {
-  struct slice key = {0};
+  struct slice key = {};
   if (json_enter(r) != 0)
     return 0;
   while (json_next_key(r, &key) == 1) {
@@ -136,12 +136,12 @@ static inline int find_field(struct json_reader *r, struct slice name, enum json
 static struct slice usual_body(struct slice line)
 {
   const struct slice key = SLICE("\"body\":");
-  const char *body = line.length > 1 ? memchr(line.data + 1, '{', line.length - 1) : NULL;
-  if (body == NULL || (size_t)(body - line.data) <= key.length)
-    return (struct slice){0};
+  const char *body = line.length > 1 ? memchr(line.data + 1, '{', line.length - 1) : nullptr;
+  if (body == nullptr || (size_t)(body - line.data) <= key.length)
+    return (struct slice){};
   const char *name = body - key.length;
   if ((name[-1] != ',' && name[-1] != '{') || memcmp(name, key.data, key.length) != 0)
-    return (struct slice){0};
+    return (struct slice){};
   return (struct slice){body, line.length - (size_t)(body - line.data)};
 }
 

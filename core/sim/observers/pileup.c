@@ -52,7 +52,7 @@ void pileup_remove(struct pileup *p, uint64_t id, uint64_t clients)
  * differ between copies of a message. */
 static uint64_t content_of(struct slice body)
 {
-  struct bytes scratch = {0};
+  struct bytes scratch = {};
   struct json_reader r;
   struct slice key;
   uint64_t sum = 0;

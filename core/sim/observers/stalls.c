@@ -35,7 +35,7 @@ int stalls_drop(struct stalls *s, size_t from, size_t to, int64_t sent_us, int i
   const struct drop drop = {(uint32_t)from, (uint32_t)to, sent_us, 0, is_outage};
   if (bytes_append(&s->drops, &drop, sizeof drop) != 0)
     return -1;
-  if (map_get(&s->failing, link_of(from, to)) != NULL)
+  if (map_get(&s->failing, link_of(from, to)) != nullptr)
     return 0;
   return map_set(&s->failing, link_of(from, to), (void *)(uintptr_t)count_of(s)); /* index + 1 */
 }

@@ -6,10 +6,10 @@ struct traffic *traffic_new(size_t nodes, struct slice giving_type, uint64_t pay
 {
   struct traffic *t = calloc(1, sizeof *t);
   struct load *loads = calloc(nodes + 1, sizeof *loads);
-  if (t == NULL || loads == NULL) {
+  if (t == nullptr || loads == nullptr) {
     free(t);
     free(loads);
-    return NULL;
+    return nullptr;
   }
   t->payload_bytes = payload_bytes;
   t->loads = loads;
@@ -19,9 +19,9 @@ struct traffic *traffic_new(size_t nodes, struct slice giving_type, uint64_t pay
 
 void traffic_free(struct traffic *t)
 {
-  if (t == NULL)
+  if (t == nullptr)
     return;
-  for (struct used_link *link = t->links, *next; link != NULL; link = next) {
+  for (struct used_link *link = t->links, *next; link != nullptr; link = next) {
     next = link->next;
     free(link);
   }
@@ -60,12 +60,12 @@ static struct used_link *find_link(struct traffic *t, size_t from, size_t to)
   const uint32_t a = (uint32_t)(from < to ? from : to), b = (uint32_t)(from < to ? to : from);
   const uint64_t key = (uint64_t)a << 32 | b;
   struct used_link *link = map_get(&t->by_pair, key);
-  if (link != NULL)
+  if (link != nullptr)
     return link;
   link = malloc(sizeof *link);
-  if (link == NULL || map_set(&t->by_pair, key, link) != 0) {
+  if (link == nullptr || map_set(&t->by_pair, key, link) != 0) {
     free(link);
-    return NULL;
+    return nullptr;
   }
   *link = (struct used_link){.a = a, .b = b, .next = t->links};
   t->links = link;
@@ -104,7 +104,7 @@ void traffic_receive(struct traffic *t, const struct transit *m, struct slice li
   message_types_deliver_taken(&t->types, m->id, line, &t->carriers);
   stalls_deliver(&t->stalls, p.from, p.to, sent_us);
   struct used_link *link = find_link(t, m->from, m->to);
-  if (link == NULL) {
+  if (link == nullptr) {
     t->carriers.problem = CARRIERS_NO_MEMORY;
     return;
   }

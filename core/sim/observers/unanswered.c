@@ -32,7 +32,7 @@ struct request_type *unanswered_find(struct unanswered *u, struct slice name)
   for (size_t i = 0; i < u->count; i++)
     if (slice_equal(name, (struct slice){u->types[i].name, u->types[i].name_length}))
       return &u->types[i];
-  return NULL;
+  return nullptr;
 }
 
 uint64_t unanswered_empty_returns(const struct request_type *type, struct slice node)
@@ -44,7 +44,7 @@ void unanswered_note_client_request(struct unanswered *u, struct slice type, str
                                     int64_t msg_id)
 {
   struct request_type *counts = unanswered_find(u, type);
-  if (counts != NULL && u->awaited.count < UNANSWERED_REQUESTS)
+  if (counts != nullptr && u->awaited.count < UNANSWERED_REQUESTS)
     (void)map_set(&u->awaited, key_of(client, msg_id), counts);
 }
 
@@ -56,10 +56,10 @@ void unanswered_note_client_reply(struct unanswered *u, struct slice client, str
   const size_t at = slice_find(line, field);
   if (at == line.length || u->awaited.count == 0)
     return;
-  const uint64_t key = key_of(client, strtoll(line.data + at + field.length, NULL, 10));
+  const uint64_t key = key_of(client, strtoll(line.data + at + field.length, nullptr, 10));
   (void)map_remove(&u->awaited, key);
-  struct request_type *type = u->returned.count > 0 ? map_remove(&u->returned, key) : NULL;
-  if (type != NULL)
+  struct request_type *type = u->returned.count > 0 ? map_remove(&u->returned, key) : nullptr;
+  if (type != nullptr)
     type->is_answered_by_hand = 1;
 }
 
@@ -67,7 +67,7 @@ void unanswered_note_empty_return(struct unanswered *u, struct request_type *typ
                                   struct slice node, struct slice client, int64_t msg_id)
 {
   const uint64_t key = key_of(client, msg_id);
-  if (map_get(&u->awaited, key) == NULL || map_set(&u->returned, key, type) != 0)
+  if (map_get(&u->awaited, key) == nullptr || map_set(&u->returned, key, type) != 0)
     type->is_answered_by_hand = 1;
   const uintptr_t count = (uintptr_t)unanswered_empty_returns(type, node) + 1;
   (void)map_set(&type->empty_by_node, key_of(node, 0), (void *)count); // NOLINT: it is a count
@@ -76,10 +76,10 @@ void unanswered_note_empty_return(struct unanswered *u, struct request_type *typ
 struct request_type *unanswered_type(struct unanswered *u, struct slice name)
 {
   struct request_type *type = unanswered_find(u, name);
-  if (type != NULL)
-    return type->is_settled ? NULL : type;
+  if (type != nullptr)
+    return type->is_settled ? nullptr : type;
   if (u->count == UNANSWERED_TYPES || name.length == 0 || name.length >= UNANSWERED_NAME_BYTES)
-    return NULL;
+    return nullptr;
   type = &u->types[u->count++];
   memcpy(type->name, name.data, name.length);
   type->name_length = name.length;
@@ -93,7 +93,7 @@ void unanswered_take(struct unanswered *u, struct request_type *type, struct sli
   const uint64_t key = key_of(src, msg_id);
   struct request_type *other = map_get(&u->requests, key);
   type->requests++;
-  if (other != NULL && other != type) /* a reply to the earlier request would now go unseen */
+  if (other != nullptr && other != type) /* a reply to the earlier request would now go unseen */
     settle(u, other);
   if (u->requests.count >= UNANSWERED_REQUESTS || map_set(&u->requests, key, type) != 0)
     settle(u, type);
@@ -107,13 +107,13 @@ void unanswered_note_sent(struct unanswered *u, struct slice line)
   if (envelope_read(&u->sent, line, &why) != 0 || !u->sent.is_reply)
     return;
   struct request_type *type = map_remove(&u->requests, key_of(u->sent.dest, u->sent.in_reply_to));
-  if (type != NULL)
+  if (type != nullptr)
     settle(u, type);
 }
 
 void unanswered_note_time_out(struct unanswered *u, struct slice src, int64_t msg_id)
 {
   struct request_type *type = map_get(&u->requests, key_of(src, msg_id));
-  if (type != NULL)
+  if (type != nullptr)
     type->timed_out++;
 }

@@ -24,7 +24,7 @@ struct sent_wake {
 
 void wakes_free(struct wakes *w)
 {
-  for (struct kept_wake *kept = w->kept, *next; kept != NULL; kept = next) {
+  for (struct kept_wake *kept = w->kept, *next; kept != nullptr; kept = next) {
     next = kept->next;
     free(kept);
   }
@@ -40,15 +40,15 @@ void wakes_free(struct wakes *w)
 static struct wake *wake_at(struct wakes *w, const void *address)
 {
   if (w->has_stopped)
-    return NULL;
+    return nullptr;
   struct kept_wake *kept = map_get(&w->by_address, (uintptr_t)address);
-  if (kept != NULL)
+  if (kept != nullptr)
     return &kept->wake;
   kept = calloc(1, sizeof *kept);
-  if (kept == NULL || map_set(&w->by_address, (uintptr_t)address, kept) != 0) {
+  if (kept == nullptr || map_set(&w->by_address, (uintptr_t)address, kept) != 0) {
     free(kept);
     w->has_stopped = 1;
-    return NULL;
+    return nullptr;
   }
   kept->next = w->kept;
   w->kept = kept;
@@ -58,9 +58,9 @@ static struct wake *wake_at(struct wakes *w, const void *address)
 static void set_wake(struct wakes *w, const void *address, const struct wake *wake)
 {
   struct wake *kept = wake_at(w, address);
-  if (kept == NULL)
+  if (kept == nullptr)
     return;
-  *kept = wake != NULL ? *wake : (struct wake){0};
+  *kept = wake != nullptr ? *wake : (struct wake){};
   ((struct kept_wake *)kept)->before.kind = WAKE_UNKNOWN;
 }
 
@@ -82,9 +82,9 @@ static uint32_t add_name(struct wakes *w, const char *text, size_t length)
 static const struct wake *wake_of_task(struct wakes *w, const struct task *t)
 {
   struct wake *wake = wake_at(w, t);
-  if (wake != NULL && wake->kind == WAKE_MESSAGE && wake->name == 0 && t->figure != NULL)
+  if (wake != nullptr && wake->kind == WAKE_MESSAGE && wake->name == 0 && t->figure != nullptr)
     wake->name = add_name(w, t->figure->name, t->figure->length);
-  return w->has_stopped ? NULL : wake;
+  return w->has_stopped ? nullptr : wake;
 }
 
 static int is_in_script(const struct wake_watch *watch, const lua_Debug *at)
@@ -112,7 +112,7 @@ static struct wake begin_wait(const struct wake_watch *watch, enum wake_kind kin
 {
   struct wake wake = {kind, 0, 0, 1, duration_us, *watch->now_us, *watch->now_us, 0, 0};
   if (at->currentline < 0)
-    return (struct wake){0};
+    return (struct wake){};
   if (is_in_script(watch, at)) {
     wake.line = at->currentline;
   } else if (frames_is_scripts(at)) {
@@ -127,7 +127,7 @@ static struct wake begin_wait(const struct wake_watch *watch, enum wake_kind kin
 /* Lets a task or a timer inherit the wake of the node's running task. */
 static void inherit(struct wakes *w, const void *heir, const struct node *n)
 {
-  set_wake(w, heir, n->current != NULL ? wake_of_task(w, n->current) : NULL);
+  set_wake(w, heir, n->current != nullptr ? wake_of_task(w, n->current) : nullptr);
 }
 
 /* Returns whether the wait `next` is of the same kind as `earlier`, and at the same line. */
@@ -145,7 +145,7 @@ static void task_waits(const struct wake_watch *watch, const struct task *t, enu
   static const enum wake_kind endings[] = {
     [WAIT_SLEEP] = WAKE_SLEEP, [WAIT_RPC] = WAKE_REPLY, [WAIT_CONDITION] = WAKE_CONDITION_TIME_OUT};
   struct wake *last = wake_at(watch->wakes, t);
-  if (last == NULL || duration_us == 0)
+  if (last == nullptr || duration_us == 0)
     return;
   const lua_Debug at = waiting_line(watch, t->co);
   struct wake wake = begin_wait(watch, endings[kind], &at, duration_us);
@@ -168,7 +168,7 @@ static void task_waits(const struct wake_watch *watch, const struct task *t, enu
 static void rpc_expires(struct wakes *w, const struct task *t)
 {
   struct wake *wake = wake_at(w, t);
-  if (wake != NULL && wake->kind == WAKE_REPLY)
+  if (wake != nullptr && wake->kind == WAKE_REPLY)
     wake->kind = WAKE_RPC_TIME_OUT;
 }
 
@@ -222,7 +222,7 @@ void wakes_note(const struct wake_watch *watch, const struct node_event *event)
 void wakes_note_send(struct wakes *w, const struct task *t, uint64_t id)
 {
   const struct wake *wake = wake_of_task(w, t);
-  if (wake == NULL || wake->kind == WAKE_UNKNOWN)
+  if (wake == nullptr || wake->kind == WAKE_UNKNOWN)
     return;
   if (w->sent.length > 0) {
     struct sent_wake *last = (struct sent_wake *)(void *)(w->sent.data + w->sent.length) - 1;
@@ -250,10 +250,10 @@ const struct wake *wakes_find(const struct wakes *w, uint64_t id)
     else
       return &sent[middle].wake;
   }
-  return NULL;
+  return nullptr;
 }
 
 const char *wakes_name(const struct wakes *w, const struct wake *wake)
 {
-  return wake->name != 0 ? w->names.data + wake->name - 1 : NULL;
+  return wake->name != 0 ? w->names.data + wake->name - 1 : nullptr;
 }

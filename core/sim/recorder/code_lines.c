@@ -30,11 +30,11 @@ void code_lines_add(struct code_lines *c, lua_State *L, const lua_Debug *functio
   const uint64_t extent =
     (uint64_t)function->linedefined << 32 | (uint64_t)function->lastlinedefined;
   const uint64_t key = hash_bytes(function->source, function->srclen, extent);
-  if (map_get(&c->functions, key) != NULL || map_set(&c->functions, key, c) != 0)
+  if (map_get(&c->functions, key) != nullptr || map_set(&c->functions, key, c) != 0)
     return;
-  struct bytes copy = {0};
-  lua_State *other = lua_dump(L, append, &copy, 0) == 0 ? luaL_newstate() : NULL;
-  if (other != NULL) {
+  struct bytes copy = {};
+  lua_State *other = lua_dump(L, append, &copy, 0) == 0 ? luaL_newstate() : nullptr;
+  if (other != nullptr) {
     lua_pushcfunction(other, write_lines);
     if (luaL_loadbufferx(other, copy.data, copy.length, "copy", "b") == LUA_OK) {
       lua_pushlightuserdata(other, &c->text);

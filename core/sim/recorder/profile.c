@@ -29,10 +29,10 @@ static int is_lua(lua_State *L, int level, lua_Debug *frame)
 static int append_name(struct bytes *out, const struct task *t)
 {
   lua_Debug frame;
-  if (t == NULL)
+  if (t == nullptr)
     return bytes_format(out, "main part");
   if (t->kind == TASK_MESSAGE)
-    return bytes_format(out, "on %s", t->figure != NULL ? t->figure->name : "?");
+    return bytes_format(out, "on %s", t->figure != nullptr ? t->figure->name : "?");
   for (int level = depth_of(t->co); level-- > 0;)
     if (is_lua(t->co, level, &frame))
       return bytes_format(out, "task ") != 0 ? -1 : append_line(out, &frame, frame.linedefined);
@@ -52,8 +52,8 @@ static int append_frames(struct bytes *out, lua_State *L)
 static void sample(lua_State *L, int instructions)
 {
   const struct node *n = node_of(L);
-  lua_State *outer = n->current != NULL ? n->current->co : n->L;
-  struct bytes stack = {0};
+  lua_State *outer = n->current != nullptr ? n->current->co : n->L;
+  struct bytes stack = {};
   if (append_name(&stack, n->current) == 0 && append_frames(&stack, outer) == 0 &&
       (L == outer || append_frames(&stack, L) == 0))
     tally_add(state_data(L)->samples, bytes_slice(&stack), 0, (uint64_t)instructions);

@@ -38,8 +38,8 @@ static void report(struct comparison *c, struct snapshot_change change)
 /* Reports that the current path has the new value `e`, or is now nil if `e` is NULL. */
 static void report_value(struct comparison *c, const struct snapshot_entry *e, uint64_t field)
 {
-  c->result |= e == NULL ? bytes_append_slice(&c->value, SLICE("nil"))
-                         : snapshot_print(c->after, e, VALUE_BYTES, &c->value);
+  c->result |= e == nullptr ? bytes_append_slice(&c->value, SLICE("nil"))
+                            : snapshot_print(c->after, e, VALUE_BYTES, &c->value);
   report(c, (struct snapshot_change){.field = field});
 }
 
@@ -81,18 +81,18 @@ static void add_pair(struct pairs *p, const struct snapshot_entry *old,
 static struct pairs changed_fields(struct comparison *c, const struct snapshot_entry *old,
                                    const struct snapshot_entry *new)
 {
-  struct pairs changed = {0};
-  struct map unmatched = {0};
+  struct pairs changed = {};
+  struct map unmatched = {};
   for (const struct snapshot_entry *e = old + 1; e < old + old->span; e += e->span)
     c->result |= map_set(&unmatched, key_of(e), (void *)(uintptr_t)e);
   for (const struct snapshot_entry *e = new + 1; e < new + new->span; e += e->span) {
     const struct snapshot_entry *match = map_remove(&unmatched, key_of(e));
-    if (match == NULL ? !old->value.is_cut : !is_same(match, e))
+    if (match == nullptr ? !old->value.is_cut : !is_same(match, e))
       add_pair(&changed, match, e);
   }
   for (const struct snapshot_entry *e = old + 1; e < old + old->span; e += e->span)
-    if (!new->value.is_cut && map_get(&unmatched, key_of(e)) != NULL)
-      add_pair(&changed, e, NULL);
+    if (!new->value.is_cut && map_get(&unmatched, key_of(e)) != nullptr)
+      add_pair(&changed, e, nullptr);
   map_free(&unmatched);
   return changed;
 }
@@ -101,7 +101,7 @@ static struct pairs changed_fields(struct comparison *c, const struct snapshot_e
 static void compare(struct comparison *c, const struct snapshot_entry *old,
                     const struct snapshot_entry *new, uint64_t field)
 {
-  if (old == NULL || new == NULL || !is_same_atom(old->value, new->value)) {
+  if (old == nullptr || new == nullptr || !is_same_atom(old->value, new->value)) {
     report_value(c, new, field);
     return;
   }
@@ -116,9 +116,10 @@ static void compare(struct comparison *c, const struct snapshot_entry *old,
   }
   const size_t length = c->path.length;
   for (size_t i = 0; i < changed.count; i++) {
-    c->result |= changed.new[i] != NULL ? snapshot_print_index(c->after, changed.new[i], &c->path)
-                                        : snapshot_print_index(c->before, changed.old[i], &c->path);
-    const uint64_t key = key_of(changed.new[i] != NULL ? changed.new[i] : changed.old[i]);
+    c->result |= changed.new[i] != nullptr
+                   ? snapshot_print_index(c->after, changed.new[i], &c->path)
+                   : snapshot_print_index(c->before, changed.old[i], &c->path);
+    const uint64_t key = key_of(changed.new[i] != nullptr ? changed.new[i] : changed.old[i]);
     compare(c, changed.old[i], changed.new[i], new->value.bits ^ key);
     c->path.length = length;
   }
@@ -128,8 +129,8 @@ int snapshot_changes(const struct snapshot *before, const struct snapshot *after
                      void (*fn)(void *ctx, struct snapshot_change change), void *ctx)
 {
   struct comparison c = {.before = before, .after = after, .fn = fn, .ctx = ctx};
-  const struct snapshot_entry *old = before->entries.length > 0 ? snapshot_root(before) : NULL;
-  if (old != NULL && is_same(old, snapshot_root(after)))
+  const struct snapshot_entry *old = before->entries.length > 0 ? snapshot_root(before) : nullptr;
+  if (old != nullptr && is_same(old, snapshot_root(after)))
     return 0;
   c.result = bytes_reserve(&c.path, 1);
   compare(&c, old, snapshot_root(after), 0);

@@ -53,7 +53,7 @@ void step_text_flag(struct step_text *t, const char *key, int is_set)
 
 void step_text_place(struct step_text *t, const struct step_place *at)
 {
-  if (at == NULL || at->line == 0)
+  if (at == nullptr || at->line == 0)
     return;
   if (strcmp(t->file, at->file) != 0) {
     step_text_string(t, "file", slice_of(at->file));

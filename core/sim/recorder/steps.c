@@ -60,10 +60,10 @@ static void spend(struct steps *s, uint64_t work)
   note_limit_if(r, r->work > MAX_WORK * r->effort, &r->blind_us);
   note_limit_if(r, bytes > MAX_BYTES * r->effort || s->text.result != 0, &r->full_us);
   if (r->coarse_us != 0 || r->full_us != 0)
-    state_data(s->node->L)->follow = NULL;
-  if (s->is_traced && (state_data(s->node->L)->follow == NULL || s->text.events > s->max_events ||
-                       r->work > s->max_work)) {
-    step_text_event(&s->text, "cut", NULL);
+    state_data(s->node->L)->follow = nullptr;
+  if (s->is_traced && (state_data(s->node->L)->follow == nullptr ||
+                       s->text.events > s->max_events || r->work > s->max_work)) {
+    step_text_event(&s->text, "cut", nullptr);
     s->is_traced = s->at.line = s->exit.line = 0;
   }
 }
@@ -72,7 +72,7 @@ static void spend(struct steps *s, uint64_t work)
 
 static int64_t serial_of(struct steps *s, const lua_State *co)
 {
-  if (map_get(&s->serials, (uintptr_t)co) == NULL)
+  if (map_get(&s->serials, (uintptr_t)co) == nullptr)
     s->text.result |= map_set(&s->serials, (uintptr_t)co, (void *)(uintptr_t)++s->record->serial);
   return (int64_t)(uintptr_t)map_get(&s->serials, (uintptr_t)co);
 }
@@ -128,13 +128,13 @@ static void move_to(struct steps *s, lua_State *L, lua_Debug *call, int level)
 static void watch_caller(struct steps *s, lua_State *L, int level)
 {
   lua_Debug call;
-  s->thread = NULL;
+  s->thread = nullptr;
   s->at.line = 0;
   level = frames_script_level(L, level, &call);
   if (level < 0)
     return;
   move_to(s, L, &call, level);
-  watch_enter(&s->watch, L, &call, NULL);
+  watch_enter(&s->watch, L, &call, nullptr);
 }
 
 static int is_watched(struct steps *s, lua_State *L, int level)
@@ -145,7 +145,7 @@ static int is_watched(struct steps *s, lua_State *L, int level)
 static void follow_call(struct steps *s, lua_State *L, lua_Debug *event)
 {
   if (event->event == LUA_HOOKTAILCALL && is_watched(s, L, 0))
-    s->thread = NULL;
+    s->thread = nullptr;
   record_changes(s, L);
   event->currentline = event->linedefined;
   move_to(s, L, event, 0);
@@ -202,8 +202,8 @@ static int is_new_line(struct steps *s, const lua_Debug *event)
  * each multiplied by the effort and divided by `parts`. */
 static void trace(struct steps *s, uint64_t parts)
 {
-  s->is_traced = state_data(s->node->L)->follow != NULL;
-  s->thread = NULL;
+  s->is_traced = state_data(s->node->L)->follow != nullptr;
+  s->thread = nullptr;
   s->at.line = s->exit.line = 0;
   s->max_work = s->record->work + STEP_WORK * s->record->effort / parts;
   s->max_events = s->text.events + STEP_EVENTS * s->record->effort / parts;
@@ -272,7 +272,7 @@ static const struct step_place *place_of_action(struct steps *s)
   lua_Debug call;
   if (!s->is_traced) {
     if (!frames_find_script(co, 0, &call))
-      return NULL;
+      return nullptr;
     set_place(&s->at, &call, call.currentline);
   }
   return s->at.line == 0 && frames_line(co).currentline < 0 ? &s->exit : &s->at;
@@ -329,13 +329,13 @@ static void end_step(struct steps *s, const struct task *t)
 {
   const int64_t deadline_us = t->waiter.item.deadline_us;
   if (lua_status(t->co) != LUA_YIELD)
-    s->thread = NULL;
+    s->thread = nullptr;
   if (s->is_traced)
     record_changes(s, t->co);
   else if (s->record->blind_us == 0)
-    watch_variables(&s->watch, NULL);
+    watch_variables(&s->watch, nullptr);
   if (lua_status(t->co) != LUA_YIELD) {
-    step_text_event(&s->text, "end", NULL);
+    step_text_event(&s->text, "end", nullptr);
   } else if (map_get(&s->node->rpcs, (uint64_t)t->rpc_id) == t) {
     step_text_event(&s->text, "request", place_of_action(s));
   } else if (deadline_us == 0) {
@@ -394,7 +394,7 @@ void steps_note(struct steps *s, const struct node_event *event)
       note_held_message(s, event->ticket);
     break;
   case NODE_REPLY_COMES:
-    if (event->task == NULL)
+    if (event->task == nullptr)
       break;
     /* The current task only hands the reply to the task that waits for it, so discard the current
      * step. */
@@ -446,11 +446,11 @@ static void set_hooks(struct steps *s)
 struct steps *steps_start(struct node *n, const char *name, struct steps_record *record)
 {
   if (record->full_us != 0)
-    return NULL;
+    return nullptr;
   struct steps *s = calloc(1, sizeof *s);
-  note_limit_if(record, s == NULL, &record->full_us);
-  if (s == NULL)
-    return NULL;
+  note_limit_if(record, s == nullptr, &record->full_us);
+  if (s == nullptr)
+    return nullptr;
   s->node = n;
   s->name = name;
   s->record = record;
@@ -465,22 +465,22 @@ struct steps *steps_start(struct node *n, const char *name, struct steps_record 
 
 void steps_note_loaded(struct steps *s)
 {
-  if (s == NULL || !s->is_loading)
+  if (s == nullptr || !s->is_loading)
     return;
   s->is_loading = 0;
   if (s->record->blind_us == 0) {
     s->text.result |= variables_find(&s->watch.variables, s->node, &s->record->code);
     s->watch.has_large_tables = s->watch.variables.is_partial;
-    watch_variables(&s->watch, NULL);
+    watch_variables(&s->watch, nullptr);
   }
   close_step(s);
 }
 
 void steps_stop(struct steps *s)
 {
-  if (s == NULL)
+  if (s == nullptr)
     return;
-  state_data(s->node->L)->follow = NULL;
+  state_data(s->node->L)->follow = nullptr;
   watch_free(&s->watch);
   map_free(&s->serials);
   map_free(&s->lines);

@@ -28,12 +28,12 @@ static void put_frame(struct printer *p, lua_Debug *frame)
   const int is_lua = frame->currentline >= 0;
   if (is_lua)
     p->result |= stacks_call("  ", frame, p->to);
-  for (int i = 1; is_lua && (name = lua_getlocal(p->L, frame, i)) != NULL; i++) {
+  for (int i = 1; is_lua && (name = lua_getlocal(p->L, frame, i)) != nullptr; i++) {
     if (name[0] != '(') /* skip Lua's internal variables, such as the state of a loop */
       put_variable(p, "local", name);
     lua_pop(p->L, 1);
   }
-  for (int i = 1; is_lua && (name = lua_getupvalue(p->L, -1, i)) != NULL; i++) {
+  for (int i = 1; is_lua && (name = lua_getupvalue(p->L, -1, i)) != nullptr; i++) {
     p->result |= snapshot_take(&p->upvalue, &p->context, p->L);
     if (p->result == 0 && !snapshot_is_code(&p->upvalue))
       put_variable(p, "upvalue", name);
@@ -86,5 +86,5 @@ int task_dump_waiting(struct node *n, struct bytes *to)
 
 int task_dump_current(struct node *n, struct bytes *to)
 {
-  return n->current != NULL ? put_stack(n->current->co, to) : 0;
+  return n->current != nullptr ? put_stack(n->current->co, to) : 0;
 }

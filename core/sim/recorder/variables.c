@@ -23,12 +23,12 @@ static int make_stack(lua_State *L)
 
 int variables_prepare(struct node *n)
 {
-  if (n->spare_stack == NULL) {
+  if (n->spare_stack == nullptr) {
     lua_pushcfunction(n->L, make_stack);
     if (lua_pcall(n->L, 0, 0, 0) != LUA_OK)
       lua_pop(n->L, 1);
   }
-  return n->spare_stack == NULL ? -1 : 0;
+  return n->spare_stack == nullptr ? -1 : 0;
 }
 
 /* --- the search ---------------------------------------------------------------- */
@@ -97,7 +97,7 @@ static int is_per_closure(struct search *s, struct extent function, const char *
     hash_bytes(function.source, strlen(function.source), (uint64_t)function.first);
   const uint64_t key = hash_bytes(name, strlen(name), place);
   const void *first = map_get(&s->owners, key);
-  if (first == NULL) {
+  if (first == nullptr) {
     s->result |= map_set(&s->owners, key, id);
     return 0;
   }
@@ -131,10 +131,10 @@ static void take_upvalues(struct search *s, struct extent function)
   for (size_t i = 0; i < s->function_count; i++)
     if (contains(s->functions[i], function) && !contains(function, s->functions[i]))
       return;
-  for (int i = 1, holder = 0; (name = lua_getupvalue(L, -1, i)) != NULL; i++) { // function value
+  for (int i = 1, holder = 0; (name = lua_getupvalue(L, -1, i)) != nullptr; i++) { // function value
     void *id = lua_upvalueid(L, -2, i);
     if (!snapshot_has_no_data(&s->found->context, L) &&
-        map_get(&s->upvalues, (uintptr_t)id) == NULL && !has_alias(s->found, name) &&
+        map_get(&s->upvalues, (uintptr_t)id) == nullptr && !has_alias(s->found, name) &&
         !is_per_closure(s, function, name, id)) {
       s->result |= map_set(&s->upvalues, (uintptr_t)id, s);
       holder = holder != 0 ? holder : hold(s, -2);
@@ -154,11 +154,11 @@ static void visit_function(struct search *s, uintptr_t depth)
   lua_Debug info;
   lua_pushvalue(L, -1);
   (void)lua_getinfo(L, ">S", &info);
-  if (frames_is_scripts(&info) && s->code != NULL)
+  if (frames_is_scripts(&info) && s->code != nullptr)
     code_lines_add(s->code, L, &info);
   if (frames_is_scripts(&info))
     s->take(s, (struct extent){info.source, info.linedefined, info.lastlinedefined});
-  for (int i = 1; lua_getupvalue(L, -1, i) != NULL; i++)
+  for (int i = 1; lua_getupvalue(L, -1, i) != nullptr; i++)
     visit_and_pop(s, depth);
 }
 
@@ -238,7 +238,7 @@ static void each_function(struct search *s, void (*take)(struct search *, struct
 {
   s->take = take;
   s->visits = 0;
-  s->depths = (struct map){0};
+  s->depths = (struct map){};
   lua_pushvalue(s->found->stack, LUA_REGISTRYINDEX);
   visit_and_pop(s, 1);
   map_free(&s->depths);
@@ -253,7 +253,7 @@ static void take_fields(struct search *s, const char *prefix, const char *const 
   int holder = 0;
   for (lua_pushnil(L); lua_next(L, -2) != 0; lua_pop(L, 1)) { // table name value
     int is_scripts = lua_type(L, -2) == LUA_TSTRING && !snapshot_has_no_data(&s->found->context, L);
-    for (size_t i = 0; is_scripts && ours[i] != NULL; i++)
+    for (size_t i = 0; is_scripts && ours[i] != nullptr; i++)
       is_scripts = strcmp(lua_tostring(L, -2), ours[i]) != 0;
     if (!is_scripts)
       continue;
@@ -266,8 +266,8 @@ static void take_fields(struct search *s, const char *prefix, const char *const 
 
 static void take_globals(struct search *s)
 {
-  static const char *const of_lua[] = {"arg", "_VERSION", NULL};
-  static const char *const of_node[] = {"id", "ids", "peers", "is_checked", "has_disk", NULL};
+  static const char *const of_lua[] = {"arg", "_VERSION", nullptr};
+  static const char *const of_node[] = {"id", "ids", "peers", "is_checked", "has_disk", nullptr};
   lua_State *L = s->found->stack;
   lua_pushglobaltable(L);
   take_fields(s, "", of_lua);
@@ -294,9 +294,9 @@ static void qualify_duplicate_names(struct variables *v)
     const int is_shared = strcmp(one->name, previous) == 0 ||
                           (i + 1 < v->count && strcmp(one->name, v->all[i + 1].name) == 0);
     memcpy(previous, one->name, sizeof previous);
-    if (is_shared && one->source != NULL && one->source[0] == '@') {
+    if (is_shared && one->source != nullptr && one->source[0] == '@') {
       const char *slash = strrchr(one->source, '/');
-      const char *file = (slash != NULL ? slash : one->source) + 1;
+      const char *file = (slash != nullptr ? slash : one->source) + 1;
       (void)snprintf(one->name, sizeof one->name, "%.30s:%.32s", file, previous);
     }
   }
@@ -305,7 +305,7 @@ static void qualify_duplicate_names(struct variables *v)
 int variables_find(struct variables *v, struct node *n, struct code_lines *code)
 {
   struct search s = {.found = v, .code = code};
-  *v = (struct variables){0};
+  *v = (struct variables){};
   if (variables_prepare(n) != 0)
     return -1;
   v->stack = n->spare_stack;
@@ -324,7 +324,7 @@ int variables_find(struct variables *v, struct node *n, struct code_lines *code)
 
 void variables_free(struct variables *v)
 {
-  if (v->stack != NULL)
+  if (v->stack != nullptr)
     lua_settop(v->stack, v->base);
   snapshot_context_free(&v->context);
 }
@@ -349,9 +349,9 @@ int variables_copy(struct variables *v, size_t index, struct snapshot *to)
 int variables_describe(struct node *n, struct bytes *to)
 {
   struct variables v;
-  struct snapshot value = {0};
+  struct snapshot value = {};
   const char *heading = "variables:\n";
-  int result = variables_find(&v, n, NULL);
+  int result = variables_find(&v, n, nullptr);
   v.context.is_thorough = 1;
   for (size_t i = 0; i < v.count && result == 0; i++) {
     result = variables_copy(&v, i, &value);

@@ -87,7 +87,7 @@ static void compare(struct look l, struct snapshot *kept)
     w->text->result |= snapshot_changes(kept, &w->scratch, write_change, &l);
   if (l.scope == SCOPE_VARIABLE && kept->entries.length > 0 && w->text->events == events &&
       kept->texts.length != w->scratch.texts.length) { /* a timer in the variable has ended */
-    step_text_event(w->text, "update", NULL);
+    step_text_event(w->text, "update", nullptr);
     step_text_string(w->text, "name", slice_of(l.name));
     write_whole(w);
   }
@@ -120,7 +120,7 @@ static void look_at(struct look l, lua_State *L, struct watch_slot *slot)
   if (slot->name != l.name)
     slot->value.entries.length = 0;
   slot->name = l.name;
-  if (l.at != NULL)
+  if (l.at != nullptr)
     compare(l, &slot->value);
   else
     keep_scratch(l.watch, &slot->value);
@@ -148,7 +148,7 @@ static void look_at_upvalues(struct watch *w, lua_State *L, lua_Debug *call,
 /* Returns whether the value at the top of the stack is the table that `slot` held before. */
 static int has_same_table(const struct watch_slot *slot, lua_State *L)
 {
-  return slot->name != NULL && slot->value.entries.length > 0 && lua_istable(L, -1) &&
+  return slot->name != nullptr && slot->value.entries.length > 0 && lua_istable(L, -1) &&
          snapshot_root(&slot->value)->value.type == SNAPSHOT_TABLE &&
          snapshot_root(&slot->value)->value.bits == (uintptr_t)lua_topointer(L, -1);
 }
@@ -158,11 +158,11 @@ static void look_at_locals(struct watch *w, lua_State *L, lua_Debug *call,
 {
   const char *name;
   int count = 0;
-  for (; count < WATCH_SLOTS && (name = lua_getlocal(L, call, count + 1)) != NULL; count++) {
+  for (; count < WATCH_SLOTS && (name = lua_getlocal(L, call, count + 1)) != nullptr; count++) {
     struct watch_slot *slot = &w->locals[count];
     const enum scope scope = count < call->nparams ? SCOPE_ARGUMENT : SCOPE_LOCAL;
     if (count >= w->local_count)
-      slot->name = NULL;
+      slot->name = nullptr;
     if (name[0] != '(' && strcmp(name, "_") != 0) {
       look_at((struct look){w, name, scope, at}, L, slot);
       continue;
@@ -173,7 +173,7 @@ static void look_at_locals(struct watch *w, lua_State *L, lua_Debug *call,
       look_at((struct look){w, slot->name, scope, at}, L, slot);
     else
       lua_pop(L, 1);
-    slot->name = NULL;
+    slot->name = nullptr;
   }
   w->local_count = count;
   w->variables.context.work += (uint64_t)count;
@@ -182,7 +182,7 @@ static void look_at_locals(struct watch *w, lua_State *L, lua_Debug *call,
 void watch_enter(struct watch *w, lua_State *L, lua_Debug *call, const struct step_place *at)
 {
   w->local_count = 0;
-  look_at_upvalues(w, L, call, NULL);
+  look_at_upvalues(w, L, call, nullptr);
   look_at_locals(w, L, call, at);
 }
 
@@ -197,7 +197,7 @@ void watch_results(struct watch *w, lua_State *L, lua_Debug *call)
   w->printed.length = 0;
   for (int i = 0; i < call->ntransfer; i++) {
     w->text->result |= bytes_append_slice(&w->printed, slice_of(i > 0 ? ", " : ""));
-    if (i == MAX_RESULTS || lua_getlocal(L, call, call->ftransfer + i) == NULL) {
+    if (i == MAX_RESULTS || lua_getlocal(L, call, call->ftransfer + i) == nullptr) {
       w->text->result |= bytes_append_slice(&w->printed, SLICE(".."));
       break;
     }

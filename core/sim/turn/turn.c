@@ -26,7 +26,7 @@ static const struct named head[] = {{"bytes", sizeof(struct turn_head)},
                                     {HEAD(damage.mask)},
                                     {HEAD(damage.file)},
                                     {HEAD(damage.place)},
-                                    {NULL, 0}};
+                                    {nullptr, 0}};
 
 static const struct named answer[] = {{"bytes", sizeof(struct turn_answer)},
                                       {ANSWER(wake_ns)},
@@ -37,7 +37,7 @@ static const struct named answer[] = {{"bytes", sizeof(struct turn_answer)},
                                       {ANSWER(clock_readings)},
                                       {ANSWER(wall_readings)},
                                       {ANSWER(unread_bytes)},
-                                      {NULL, 0}};
+                                      {nullptr, 0}};
 
 static const struct named codes[] = {{CODE(TURN_START)},
                                      {CODE(TURN_KILL)},
@@ -70,13 +70,13 @@ static const struct named codes[] = {{CODE(TURN_START)},
                                      {CODE(DISK_HANGS)},
                                      {CODE(DISK_FLIP_BIT)},
                                      {CODE(DISK_REPAIR)},
-                                     {NULL, 0}};
+                                     {nullptr, 0}};
 
 static int append_object(struct bytes *to, char before, const char *key, const struct named *all)
 {
   if (bytes_format(to, "%c\"%s\":", before, key) != 0)
     return -1;
-  for (const struct named *n = all; n->name != NULL; n++)
+  for (const struct named *n = all; n->name != nullptr; n++)
     if (bytes_format(to, "%c\"%s\":%ld", n == all ? '{' : ',', n->name, n->value) != 0)
       return -1;
   return bytes_append_byte(to, '}');

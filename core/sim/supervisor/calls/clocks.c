@@ -32,7 +32,7 @@ int64_t clocks_read(const struct thread *t, int clock)
     return kind == CLOCK_IS_ELAPSED ? node_time(clock) : -EINVAL;
   const int id = clock < 0 ? ~clock >> ID_SHIFT : 0;
   const struct thread *of = id == 0 ? t : node_thread(id);
-  if (of == NULL)
+  if (of == nullptr)
     return -EINVAL;
   return clocks_is_of_thread(clock) ? of->used : of->process->used;
 }

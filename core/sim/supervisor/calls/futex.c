@@ -83,8 +83,9 @@ static long requeue(const struct thread *t, const struct futex_request *r)
     return -EINVAL;
   const long woken = futex_wake(t->process, r->address, r->value, ANY, r->is_shared);
   long moved = 0;
-  for (struct thread *next; moved < r->second_count &&
-                            (next = futex_first(t->process, r->address, ANY, r->is_shared)) != NULL;
+  for (struct thread *next;
+       moved < r->second_count &&
+       (next = futex_first(t->process, r->address, ANY, r->is_shared)) != nullptr;
        moved++)
     if (next->process == t->process && r->second_address != r->address)
       futex_join(next, r->second_address, next->futex.bits, r->is_shared);
@@ -144,7 +145,7 @@ static long lock(struct thread *t, const struct futex_request *r, int may_wait, 
   }
   if (owner == t->id)
     return -EDEADLK;
-  if (node_thread(owner) == NULL)
+  if (node_thread(owner) == nullptr)
     return -ESRCH;
   value |= FUTEX_WAITERS;
   int error = may_wait ? wait_read_timeout(t, r->timeout_at, 1, clock) : -EAGAIN;

@@ -50,7 +50,7 @@ long call_machine(struct thread *t)
 static struct process *process_of(const struct thread *t, long id)
 {
   const struct thread *of = (int)id == 0 ? t : node_thread((int)id);
-  return of != NULL ? of->process : NULL;
+  return of != nullptr ? of->process : nullptr;
 }
 
 long call_affinity(struct thread *t)
@@ -58,7 +58,7 @@ long call_affinity(struct thread *t)
   struct process *p = process_of(t, t->args[0]);
   const size_t size = (unsigned)t->args[1];
   uint64_t set = 0;
-  if (p == NULL)
+  if (p == nullptr)
     return -ESRCH;
   if (t->number == SYS_sched_getaffinity) {
     if (size < sizeof set)
@@ -81,7 +81,7 @@ long call_priority(struct thread *t)
   struct process *p = which == PRIO_PROCESS ? process_of(t, t->args[1]) : t->process;
   if (which < PRIO_PROCESS || which > PRIO_USER)
     return -EINVAL;
-  if (p == NULL)
+  if (p == nullptr)
     return -ESRCH;
   if (t->number == SYS_getpriority)
     return NICEST + 1 - p->nice;

@@ -85,7 +85,7 @@ static long reap(struct thread *t, const struct wait *w, struct process *child)
   (void)clocks_write_usage(t, w->usage, used);
   if (!(w->options & WNOWAIT)) {
     t->process->used_by_children += used;
-    child->parent = NULL;
+    child->parent = nullptr;
   }
   return result > 0 ? child->id : result;
 }
@@ -121,19 +121,19 @@ long call_wait(struct thread *t)
 {
   static const siginfo_t no_child;
   struct wait w;
-  struct process *oldest = NULL;
+  struct process *oldest = nullptr;
   int has_child = 0;
   const int error = read_wait(t, &w);
   if (error != 0)
     return error;
-  for (struct process *p = node.processes; p != NULL; p = p->next)
+  for (struct process *p = node.processes; p != nullptr; p = p->next)
     if (p->parent == t->process && processes_is_meant(t, w.id, p)) {
       has_child = 1;
       oldest = has_changed(&w, p) ? p : oldest;
     }
   if (!has_child)
     return -ECHILD;
-  if (oldest != NULL)
+  if (oldest != nullptr)
     return oldest->has_ended ? reap(t, &w, oldest) : report_change(t, &w, oldest);
   if (!(w.options & WNOHANG))
     return wait_or(t, 0, CALL_RESTART);
@@ -148,7 +148,7 @@ long call_wait(struct thread *t)
 long call_exit(struct thread *t)
 {
   static const int zero;
-  struct thread *first = NULL;
+  struct thread *first = nullptr;
   int others = 0;
   if (!t->is_retry)
     futex_abandon(t);
@@ -157,7 +157,7 @@ long call_exit(struct thread *t)
       others++;
       first = node.threads[i]->tid == t->process->pid ? node.threads[i] : first;
     }
-  if (first == NULL && others > 0) {
+  if (first == nullptr && others > 0) {
     if (!t->is_retry && tracee_poke(t, t->clear_tid, &zero, sizeof zero) == 0)
       (void)futex_wake(t->process, t->clear_tid, 1, FUTEX_BITSET_MATCH_ANY, 0);
     return CALL_PARK;
@@ -178,8 +178,8 @@ long call_exit_group(struct thread *t)
 
 static int has_group(int session, int group)
 {
-  for (const struct process *p = node.processes; p != NULL; p = p->next)
-    if (node_process(p->id) != NULL && p->session == session && p->group == group)
+  for (const struct process *p = node.processes; p != nullptr; p = p->next)
+    if (node_process(p->id) != nullptr && p->session == session && p->group == group)
       return 1;
   return 0;
 }
@@ -205,8 +205,8 @@ long call_group(struct thread *t)
 {
   const int id = t->number == SYS_setsid ? 0 : (int)t->args[0];
   const struct thread *of = id == 0 ? t : node_thread(id);
-  struct process *p = of != NULL ? of->process : node_process(id);
-  if (p == NULL)
+  struct process *p = of != nullptr ? of->process : node_process(id);
+  if (p == nullptr)
     return -ESRCH;
   switch (t->number) {
   case SYS_getpgid:
@@ -230,10 +230,10 @@ long call_with_id(struct thread *t)
   const struct process *process = node_process(id);
   if (id <= 0)
     return CALL_KERNEL;
-  if (thread == NULL && process == NULL)
+  if (thread == nullptr && process == nullptr)
     return -ESRCH;
   memcpy(args, t->args, sizeof args);
-  args[0] = thread != NULL ? thread->tid : process->pid;
+  args[0] = thread != nullptr ? thread->tid : process->pid;
   return inject_call(t, t->number, args);
 }
 
@@ -245,7 +245,7 @@ long call_id(struct thread *t)
     shortcuts_offer(t);
     return t->process->id;
   case SYS_getppid:
-    return parent != NULL && !parent->has_ended ? parent->id : node.root->id - 1;
+    return parent != nullptr && !parent->has_ended ? parent->id : node.root->id - 1;
   case SYS_gettid:
     shortcuts_offer(t);
     return t->id;

@@ -29,7 +29,7 @@ static int last_id;
 static void remove_segment(struct segment *s)
 {
   (void)shmdt(s->ours);
-  *s = (struct segment){0};
+  *s = (struct segment){};
 }
 
 void shared_memory_reset(void)
@@ -45,17 +45,17 @@ static struct segment *find(int id)
   for (struct segment *s = segments; s < segments + MAX_SEGMENTS; s++)
     if (s->id == id)
       return s;
-  return NULL;
+  return nullptr;
 }
 
 static long make(const struct thread *t, key_t key, size_t size, int flags)
 {
   struct segment *s = find(0);
-  const int real_id = s != NULL ? shmget(IPC_PRIVATE, size, 0600) : -1;
+  const int real_id = s != nullptr ? shmget(IPC_PRIVATE, size, 0600) : -1;
   if (real_id < 0)
-    return s != NULL ? -errno : -ENOSPC;
-  void *ours = shmat(real_id, NULL, SHM_RDONLY);
-  (void)shmctl(real_id, IPC_RMID, NULL);
+    return s != nullptr ? -errno : -ENOSPC;
+  void *ours = shmat(real_id, nullptr, SHM_RDONLY);
+  (void)shmctl(real_id, IPC_RMID, nullptr);
   if ((intptr_t)ours == -1)
     return -ENOMEM;
   (void)madvise(ours, size, MADV_DONTFORK); /* or a program that we start counts as attached */
@@ -89,8 +89,8 @@ long call_shared_memory(struct thread *t)
   const long *a = t->args;
   if (t->number == SYS_shmget)
     return get(t, (key_t)a[0], (size_t)a[1], (int)a[2]);
-  struct segment *s = (int)a[0] > 0 ? find((int)a[0]) : NULL;
-  if (s == NULL)
+  struct segment *s = (int)a[0] > 0 ? find((int)a[0]) : nullptr;
+  if (s == nullptr)
     return -EINVAL;
   if (t->number == SYS_shmat)
     return inject_call(t, SYS_shmat, (long[6]){s->real_id, a[1], a[2]});

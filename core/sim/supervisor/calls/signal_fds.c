@@ -45,7 +45,7 @@ static struct signal_fd *find(const struct thread *t, int fd)
   for (int i = 0; i < used; i++)
     if (stand_in_is(&all[i].file, t->process, fd))
       return &all[i];
-  return NULL;
+  return nullptr;
 }
 
 void signal_fds_refresh(const struct thread *t)
@@ -64,9 +64,9 @@ void signal_fds_refresh(const struct thread *t)
 int signal_fds_has(const struct thread *t, int fd, uint64_t *mask)
 {
   const struct signal_fd *s = find(t, fd);
-  if (s != NULL)
+  if (s != nullptr)
     *mask = s->mask;
-  return s != NULL;
+  return s != nullptr;
 }
 
 static struct signalfd_siginfo record_of(const siginfo_t *info)
@@ -136,7 +136,7 @@ long call_signalfd(struct thread *t)
     used++;
   }
   struct signal_fd *s = find(t, (int)fd);
-  if (s == NULL)
+  if (s == nullptr)
     return -EINVAL;
   s->mask = mask;
   return fd;

@@ -44,18 +44,18 @@ static long kill_processes(const struct thread *t, int id, const siginfo_t *info
 {
   const struct thread *named = node_thread(id); /* the id of any thread means its process */
   struct process *const own = t->process;
-  if (named != NULL)
+  if (named != nullptr)
     id = named->process->id;
   const int hits_own = id != -1 && processes_is_meant(t, id, own);
   long result = hits_own ? 0 : -ESRCH;
-  for (struct process *p = node.processes; p != NULL; p = p->next)
-    if (p != own && processes_is_meant(t, id, p) && (!p->has_ended || p->parent != NULL)) {
+  for (struct process *p = node.processes; p != nullptr; p = p->next)
+    if (p != own && processes_is_meant(t, id, p) && (!p->has_ended || p->parent != nullptr)) {
       result = 0;
       if (info->si_signo != 0 && !p->has_ended)
-        threads_signal(p, NULL, info);
+        threads_signal(p, nullptr, info);
     }
   if (hits_own && info->si_signo != 0) /* last, since it may free the thread */
-    threads_signal(own, NULL, info);
+    threads_signal(own, nullptr, info);
   return result;
 }
 
@@ -78,7 +78,7 @@ long call_kill(struct thread *t)
   if (!r.is_for_thread)
     return kill_processes(t, r.process, &info);
   struct thread *to = node_thread(r.thread);
-  if (to == NULL || (r.process != 0 && r.process != to->process->id))
+  if (to == nullptr || (r.process != 0 && r.process != to->process->id))
     return -ESRCH;
   if (r.number != 0)
     threads_signal(to->process, to, &info);

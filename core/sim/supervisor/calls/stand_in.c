@@ -49,7 +49,7 @@ int stand_in_is_closed(struct stand_in *s)
 {
   if (stand_in_is(s, s->process, s->fd))
     return 0;
-  for (const struct process *p = node.processes; p != NULL; p = p->next)
+  for (const struct process *p = node.processes; p != nullptr; p = p->next)
     if (!p->has_ended && tracee_visit_fds(p, look_at, &(struct search){s, p}))
       return 0;
   return 1;

@@ -60,7 +60,7 @@ static struct timer *find(const struct process *p, enum kind kind, long key)
     if (v->kind == kind &&
         (kind == FD ? stand_in_is(&v->file, p, (int)key) : v->process == p && v->id == (int)key))
       return v;
-  return NULL;
+  return nullptr;
 }
 
 static struct timer *add(struct process *p, enum kind kind, int clock)
@@ -83,7 +83,7 @@ static int64_t now_of(const struct timer *v)
   if (v->clock_thread == 0)
     return node.clock->now;
   const struct thread *t = node_thread(v->clock_thread);
-  return t != NULL ? clocks_read(t, v->clock) : 0;
+  return t != nullptr ? clocks_read(t, v->clock) : 0;
 }
 
 static int64_t rest_of(const struct timer *v)
@@ -96,7 +96,7 @@ static int64_t rest_of(const struct timer *v)
 /* Stores the interval and the time that is left, each as two numbers, unless the address is 0. */
 static long get(const struct thread *t, const struct timer *v, long address, int64_t unit)
 {
-  if (v == NULL)
+  if (v == nullptr)
     return -EINVAL;
   if (address == 0)
     return 0;
@@ -110,7 +110,7 @@ static long set(const struct thread *t, struct timer *v, const long a[2], int64_
                 long is_absolute)
 {
   int64_t times[4];
-  if (v == NULL)
+  if (v == nullptr)
     return -EINVAL;
   if (tracee_peek(t, a[0], times, sizeof times) != 0)
     return -EFAULT;
@@ -135,7 +135,7 @@ long call_itimer(struct thread *t)
   if (which < ITIMER_REAL || which > ITIMER_PROF)
     return -EINVAL;
   struct timer *v = find(t->process, ALARM, which);
-  if (v == NULL) {
+  if (v == nullptr) {
     v = add(t->process, ALARM, which == ITIMER_REAL ? CLOCK_MONOTONIC : CLOCK_PROCESS_CPUTIME_ID);
     v->id = which;
     v->clock_thread = which == ITIMER_REAL ? 0 : t->process->id;
@@ -164,7 +164,8 @@ static int is_valid(const struct thread *t, const struct event *e)
   if (e->notify == SIGEV_NONE)
     return 1;
   return (e->notify == SIGEV_SIGNAL || e->notify == SIGEV_THREAD || e->notify == SIGEV_THREAD_ID) &&
-         to != NULL && to->process == t->process && e->signal_number > 0 && e->signal_number < NSIG;
+         to != nullptr && to->process == t->process && e->signal_number > 0 &&
+         e->signal_number < NSIG;
 }
 
 static long create_timer(const struct thread *t, int clock, long event_at, long id_at)
@@ -191,7 +192,7 @@ long call_timer(struct thread *t)
   if (t->number == SYS_timer_create)
     return create_timer(t, (int)a[0], a[1], a[2]);
   struct timer *v = find(t->process, POSIX, a[0]);
-  if (v == NULL)
+  if (v == nullptr)
     return -EINVAL;
   switch (t->number) {
   case SYS_timer_settime:
@@ -221,7 +222,7 @@ long call_timerfd(struct thread *t)
   if (fd < 0)
     return fd;
   struct timer *closed = find(t->process, FD, fd); /* only on a kernel without kcmp */
-  if (closed != NULL)
+  if (closed != nullptr)
     release(closed);
   add(t->process, FD, (int)a[0])->file = file;
   return fd;
@@ -243,7 +244,7 @@ static int is_still_queued(const struct timer *v)
 static void complete_signal(const struct process *p, siginfo_t *info)
 {
   struct timer *v = find(p, POSIX, info->si_timerid);
-  if (v == NULL)
+  if (v == nullptr)
     return;
   v->is_queued = 0;
   v->overrun = v->missed < INT_MAX ? v->missed : INT_MAX;
@@ -254,7 +255,7 @@ static void send_signal(struct timer *v, int64_t times)
 {
   siginfo_t info;
   struct thread *to = node_thread(v->thread_id);
-  if (v->signal_number == 0 || (v->thread_id != 0 && to == NULL))
+  if (v->signal_number == 0 || (v->thread_id != 0 && to == nullptr))
     return;
   if (is_still_queued(v)) {
     v->missed += times;

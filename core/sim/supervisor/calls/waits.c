@@ -89,7 +89,7 @@ static int has_signal(struct thread *t, const uint64_t *blocked, uint64_t wanted
     return 0;
   const struct signal_sets s = signals_of(t);
   t->is_signalled = s.pending != 0;
-  return (s.pending & (wanted | ~((blocked != NULL ? *blocked : s.blocked) | s.ignored))) != 0;
+  return (s.pending & (wanted | ~((blocked != nullptr ? *blocked : s.blocked) | s.ignored))) != 0;
 }
 
 static long park_or(struct thread *t, long timed_out)
@@ -103,7 +103,7 @@ static long park_or(struct thread *t, long timed_out)
 
 long wait_or(struct thread *t, long timed_out, long interrupted)
 {
-  if (node.clock->now < t->deadline && has_signal(t, NULL, 0))
+  if (node.clock->now < t->deadline && has_signal(t, nullptr, 0))
     return interrupted;
   return park_or(t, timed_out);
 }
@@ -122,7 +122,7 @@ long wait_masked(struct thread *t, long mask)
 long wait_for_signals(struct thread *t, uint64_t wanted)
 {
   t->is_signalled = 1;
-  return has_signal(t, NULL, wanted) ? CALL_KERNEL : park_or(t, -EAGAIN);
+  return has_signal(t, nullptr, wanted) ? CALL_KERNEL : park_or(t, -EAGAIN);
 }
 
 void wait_next_request(struct thread *t)

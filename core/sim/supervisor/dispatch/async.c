@@ -32,8 +32,8 @@ static struct context {
 static struct context **find(const struct thread *t)
 {
   struct context **at = &contexts;
-  while (*at != NULL && ((*at)->id != t->args[0] || (*at)->process != t->process ||
-                         (*at)->programs != t->process->programs))
+  while (*at != nullptr && ((*at)->id != t->args[0] || (*at)->process != t->process ||
+                            (*at)->programs != t->process->programs))
     at = &(*at)->next;
   return at;
 }
@@ -57,7 +57,7 @@ static void wake_waiters(const struct context *c)
 
 void async_reset(void)
 {
-  while (contexts != NULL)
+  while (contexts != nullptr)
     release(&contexts);
 }
 
@@ -78,7 +78,7 @@ long call_io_setup(struct thread *t)
     return id;
   (void)tracee_poke(t, id_at, &id, sizeof id);
   struct context *c = node_need(malloc(sizeof *c));
-  *c = (struct context){contexts, t->process, t->process->programs, id, {0}};
+  *c = (struct context){contexts, t->process, t->process->programs, id, {}};
   contexts = c;
   return 0;
 }
@@ -86,7 +86,7 @@ long call_io_setup(struct thread *t)
 long call_io_destroy(struct thread *t)
 {
   struct context **at = find(t);
-  if (*at == NULL)
+  if (*at == nullptr)
     return -EINVAL;
   wake_waiters(*at);
   (void)inject_call(t, SYS_munmap, (long[6]){(*at)->id, tracee_page_bytes()});
@@ -185,7 +185,7 @@ long call_io_submit(struct thread *t)
 {
   struct context *c = *find(t);
   const long count = t->args[1], list_at = t->args[2];
-  long result = c == NULL || count < 0 ? -EINVAL : 0;
+  long result = c == nullptr || count < 0 ? -EINVAL : 0;
   while (result == 0 && t->batch.done < count)
     result = submit(t, c, list_at + (long)(t->batch.done * sizeof(long)));
   if (result == CALL_PARK)
@@ -198,7 +198,7 @@ long call_io_getevents(struct thread *t)
 {
   struct context *c = *find(t);
   const long min = t->args[1], max = t->args[2], events_at = t->args[3], timeout_at = t->args[4];
-  if (c == NULL || min < 0 || max < min)
+  if (c == nullptr || min < 0 || max < min)
     return -EINVAL;
   const int error = wait_read_timeout(t, timeout_at, 1, WAIT_RELATIVE);
   if (error != 0)

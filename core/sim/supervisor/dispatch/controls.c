@@ -90,7 +90,7 @@ static long count_bytes(struct thread *t, int fd, unsigned request, long at)
 {
   const struct descriptor d = descriptors_find(t, fd, 0);
   const struct sock *s = socket_calls_find(t, &d);
-  if (s == NULL)
+  if (s == nullptr)
     return CALL_KERNEL;
   return report_int(t, at, request == SIOCATMARK ? 0 : socket_calls_count(s, d.copy, request));
 }

@@ -44,7 +44,7 @@ long call_bind(struct thread *t)
   const struct region address = given(t->args + 1);
   struct descriptor d;
   struct sock *s = find(t, 0, &d);
-  return s != NULL ? socket_calls_bind(t, s, address) : unix_bind(t, &d, address);
+  return s != nullptr ? socket_calls_bind(t, s, address) : unix_bind(t, &d, address);
 }
 
 long call_connect(struct thread *t)
@@ -52,7 +52,7 @@ long call_connect(struct thread *t)
   const struct region address = given(t->args + 1);
   struct descriptor d;
   struct sock *s = find(t, POLLOUT, &d);
-  if (s == NULL)
+  if (s == nullptr)
     return unix_connect(t, &d, address);
   if (s->type == SOCK_IS_TCP)
     return tcp_calls_connect(t, s, &d, address);
@@ -64,7 +64,7 @@ long call_listen(struct thread *t)
   const unsigned backlog = (unsigned)t->args[1];
   struct descriptor d;
   struct sock *s = find(t, 0, &d);
-  if (s == NULL)
+  if (s == nullptr)
     return unix_listen(&d);
   return s->type == SOCK_IS_TCP ? tcp_calls_listen(s, d.copy, backlog) : -EOPNOTSUPP;
 }
@@ -75,7 +75,7 @@ long call_accept(struct thread *t)
   const int flags = t->number == SYS_accept4 ? (int)t->args[3] : 0;
   struct descriptor d;
   struct sock *s = find(t, POLLIN, &d);
-  if (s == NULL)
+  if (s == nullptr)
     return unix_accept(t, &d, peer, flags);
   return s->type == SOCK_IS_TCP ? tcp_calls_accept(t, s, d.copy, peer, flags) : -EOPNOTSUPP;
 }
@@ -85,7 +85,7 @@ long call_shutdown(struct thread *t)
   const int how = (int)t->args[1];
   struct descriptor d;
   struct sock *s = find(t, 0, &d);
-  return s != NULL ? socket_calls_shutdown(s, d.copy, how) : CALL_KERNEL;
+  return s != nullptr ? socket_calls_shutdown(s, d.copy, how) : CALL_KERNEL;
 }
 
 long call_socket_name(struct thread *t)
@@ -94,7 +94,8 @@ long call_socket_name(struct thread *t)
   const int of_peer = t->number == SYS_getpeername;
   struct descriptor d;
   const struct sock *s = find(t, 0, &d);
-  return s != NULL ? socket_calls_name(t, s, of_peer, address) : unix_name(t, &d, of_peer, address);
+  return s != nullptr ? socket_calls_name(t, s, of_peer, address)
+                      : unix_name(t, &d, of_peer, address);
 }
 
 long call_getsockopt(struct thread *t)
@@ -102,7 +103,7 @@ long call_getsockopt(struct thread *t)
   const struct option_request r = {(int)t->args[1], (int)t->args[2], asked(t->args + 3)};
   struct descriptor d;
   struct sock *s = find(t, 0, &d);
-  if (s != NULL)
+  if (s != nullptr)
     return option_calls_get(t, &r, s, d.copy);
   if (r.level == SOL_SOCKET && r.name == SO_PEERCRED)
     return unix_peer_credentials(t, &d, r.value);
@@ -114,5 +115,5 @@ long call_setsockopt(struct thread *t)
   const struct option_request r = {(int)t->args[1], (int)t->args[2], given(t->args + 3)};
   struct descriptor d;
   struct sock *s = find(t, 0, &d);
-  return s != NULL ? option_calls_set(t, &r, s, d.copy) : CALL_KERNEL;
+  return s != nullptr ? option_calls_set(t, &r, s, d.copy) : CALL_KERNEL;
 }

@@ -22,7 +22,7 @@ long dispatch_read(struct thread *t, const struct transfer *x)
   if (is_misplaced(x, &d))
     return CALL_KERNEL;
   struct sock *s = socket_calls_find(t, &d);
-  if (s == NULL)
+  if (s == nullptr)
     return S_ISSOCK(d.file.st_mode) ? unix_receive(t, x, &d) : io_read(t, x, &d);
   return socket_calls_receive(t, x, &d, s);
 }
@@ -35,7 +35,7 @@ long dispatch_write(struct thread *t, const struct transfer *x)
   if (is_misplaced(x, &d))
     return CALL_KERNEL;
   struct sock *s = socket_calls_find(t, &d);
-  if (s == NULL)
+  if (s == nullptr)
     return S_ISSOCK(d.file.st_mode) ? unix_send(t, x, &d) : io_write(t, x, &d);
   return socket_calls_send(t, x, &d, s);
 }
@@ -94,7 +94,7 @@ long dispatch_transfers(struct thread *t, transfer_decoder *decode, transfer_han
 static long prepare_side(struct thread *t, const struct descriptor *d, int is_target)
 {
   struct sock *s = socket_calls_find(t, d);
-  return s != NULL ? socket_calls_prepare_copy(t, s, d->copy, is_target) : 0;
+  return s != nullptr ? socket_calls_prepare_copy(t, s, d->copy, is_target) : 0;
 }
 
 long call_copy(struct thread *t)

@@ -28,7 +28,7 @@ long call_chmod(struct thread *t)
   const struct path_request r = path_decode(t);
   struct place p;
   const int error = find(t, &r, &p);
-  if (error != 0 || p.own == NULL)
+  if (error != 0 || p.own == nullptr)
     return error;
   if (S_ISLNK(p.mode))
     return -EOPNOTSUPP;
@@ -42,7 +42,7 @@ long call_chown(struct thread *t)
   const long *ids = r.rest;
   struct place p;
   const int error = find(t, &r, &p);
-  if (error != 0 || p.own == NULL)
+  if (error != 0 || p.own == nullptr)
     return error;
   if (node.is_server)
     return users_keeps(ids[0], node_user()) && users_keeps(ids[1], node_group()) ? 0 : -EPERM;
@@ -84,7 +84,7 @@ long call_utimes(struct thread *t)
   int error = read_times(t, r.rest[0], t->is_old ? r.rest[2] : 2, times);
   if (error == 0)
     error = find(t, &r, &p);
-  if (error != 0 || p.own == NULL)
+  if (error != 0 || p.own == nullptr)
     return error;
   set_time(&p.own->accessed, times[0]);
   set_time(&p.own->changed, times[1]);

@@ -88,8 +88,8 @@ long call_unlink(struct thread *t)
     error = check_removal(t, &p, (t->args[2] & AT_REMOVEDIR) != 0);
   if (error != 0)
     return error;
-  rules_trace(NULL, (struct disk_step){.call = "remove", .path = p.path});
-  tree_put(p.path, NULL);
+  rules_trace(nullptr, (struct disk_step){.call = "remove", .path = p.path});
+  tree_put(p.path, nullptr);
   watches_note_removal(p.path, p.mode);
   return 0;
 }
@@ -118,7 +118,7 @@ long call_link(struct thread *t)
 /* Checks that a file may be renamed to `to`, and makes it the node's own. Returns 0, or -errno. */
 static int prepare_move(const struct thread *t, struct place *from, const char *to)
 {
-  if (tree_below(to, from->path) != NULL)
+  if (tree_below(to, from->path) != nullptr)
     return -EINVAL;
   if (place_check_folder(from) != 0)
     return -EACCES;
@@ -132,7 +132,7 @@ static void move(const char *from, const char *to)
 {
   char path[2 * PATH_MAX];
   tree_move(from, to);
-  for (struct process *p = node.processes; p != NULL; p = p->next)
+  for (struct process *p = node.processes; p != nullptr; p = p->next)
     if (tree_is_within(p->folder, from)) {
       (void)snprintf(path, sizeof path, "%s%s", to, p->folder + strlen(from));
       char *folder = node_need(strdup(path));
@@ -143,7 +143,7 @@ static void move(const char *from, const char *to)
 
 static void trace_move(const char *from, const char *to)
 {
-  rules_trace(NULL, (struct disk_step){.call = "rename", .path = from, .new_path = to});
+  rules_trace(nullptr, (struct disk_step){.call = "rename", .path = from, .new_path = to});
 }
 
 static int exchange(const struct thread *t, struct place *one, struct place *other)
@@ -175,12 +175,12 @@ long call_rename(struct thread *t)
   if (error == 0)
     error = flags == NO_REPLACE ? find_free(t, a[2], a[3], &to)
                                 : place_find(t, a[2], a[3], AT_SYMLINK_NOFOLLOW, &to);
-  if (error != 0 || strcmp(from.path, to.path) == 0 || (from.own != NULL && from.own == to.own))
+  if (error != 0 || strcmp(from.path, to.path) == 0 || (from.own != nullptr && from.own == to.own))
     return error;
   if (flags == EXCHANGE)
     return exchange(t, &from, &to);
   error =
-    tree_below(to.path, from.path) != NULL ? -EINVAL : check_removal(t, &to, S_ISDIR(from.mode));
+    tree_below(to.path, from.path) != nullptr ? -EINVAL : check_removal(t, &to, S_ISDIR(from.mode));
   if (error == 0)
     error = prepare_move(t, &from, to.path);
   if (error != 0)

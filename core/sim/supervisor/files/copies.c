@@ -19,7 +19,7 @@ enum { PIECE_BYTES = 64 << 10 };
 
 static off_t *offset_of(struct copying_side *s)
 {
-  return s->offset_at != 0 ? &s->offset : NULL;
+  return s->offset_at != 0 ? &s->offset : nullptr;
 }
 
 static off_t position_of(const struct copying_side *s)

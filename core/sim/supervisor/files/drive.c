@@ -17,12 +17,12 @@ static struct content *content_of(struct volume_file *f)
 static struct volume_file *next_file(struct volume *v, struct volume_file *f)
 {
   (void)v;
-  return (struct volume_file *)(f != NULL ? content_of(f)->next : tree_contents());
+  return (struct volume_file *)(f != nullptr ? content_of(f)->next : tree_contents());
 }
 
 static const char *path_of(struct volume_file *f)
 {
-  return S_ISREG(content_of(f)->mode) ? tree_path_of(content_of(f)) : NULL;
+  return S_ISREG(content_of(f)->mode) ? tree_path_of(content_of(f)) : nullptr;
 }
 
 static int64_t size_of(struct volume_file *f)
@@ -46,7 +46,7 @@ static void write_bytes(struct volume_file *f, int64_t at, const char *bytes, si
 {
   const int fd = content_of(f)->fd;
   tree_forget_image(content_of(f));
-  if (bytes != NULL)
+  if (bytes != nullptr)
     (void)!pwrite(fd, bytes, count, at);
   else
     (void)fallocate(fd, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, at, (off_t)count);
@@ -90,7 +90,7 @@ void drive_evict(struct content *c, off_t at, off_t end)
 
 void drive_evict_all(void)
 {
-  for (struct content *c = tree_contents(); c != NULL; c = c->next)
+  for (struct content *c = tree_contents(); c != nullptr; c = c->next)
     drive_evict(c, 0, INT64_MAX);
 }
 
@@ -105,9 +105,9 @@ static void note_lost_name(const struct sighting *before, const struct map *name
 {
   const struct entry *e = before->entry;
   const int is_real_again = e->is_void && !before->is_void && access(e->path, F_OK) == 0;
-  if (before->content != NULL && before->content != e->content)
+  if (before->content != nullptr && before->content != e->content)
     notes_add(TURN_NOTE_LOST_NAME, e->path);
-  else if (is_real_again || (e->content != NULL && map_get(named, e->content->inode) == NULL))
+  else if (is_real_again || (e->content != nullptr && map_get(named, e->content->inode) == nullptr))
     notes_add(TURN_NOTE_LOST_REMOVAL, e->path);
 }
 
@@ -117,16 +117,16 @@ size_t drive_lose_power(uint64_t seed, int leaves_zeros)
   static struct map named; /* contents, by their inodes */
   sightings.length = 0;
   map_free(&named);
-  for (const struct entry *e = tree_entries(); e != NULL; e = e->next) {
+  for (const struct entry *e = tree_entries(); e != nullptr; e = e->next) {
     const struct sighting s = {e, e->content, e->is_void};
     tree_need(bytes_append(&sightings, &s, sizeof s));
-    if (e->content != NULL)
+    if (e->content != nullptr)
       tree_need(map_set(&named, e->content->inode, e->content));
   }
   const struct crash_losses lost = crash_volume(&tree_volume, seed, leaves_zeros);
   for (size_t i = sightings.length / sizeof(struct sighting); i-- > 0;)
     note_lost_name((const struct sighting *)(void *)sightings.data + i, &named);
-  for (struct content *c = tree_contents(); c != NULL; c = c->next) {
+  for (struct content *c = tree_contents(); c != nullptr; c = c->next) {
     tree_forget_image(c);
     if (c->file.has_lost_writes && c->links > 0)
       notes_add(TURN_NOTE_LOST_WRITES, tree_path_of(c));
@@ -139,6 +139,6 @@ size_t drive_lose_power(uint64_t seed, int leaves_zeros)
 void drive_damage(struct disk_damage damage, const char *pattern)
 {
   const char *path = damage_apply(&tree_volume, damage, pattern);
-  if (path != NULL)
+  if (path != nullptr)
     notes_add(TURN_NOTE_DAMAGE, path);
 }

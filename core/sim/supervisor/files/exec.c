@@ -39,7 +39,7 @@ static long exec_script(const struct thread *t, struct exec_request r, const str
 {
   long words[MAX_WORDS];
   size_t count = 0, length = strcspn(line, "\n");
-  while (length > 0 && strchr(" \t", line[length - 1]) != NULL)
+  while (length > 0 && strchr(" \t", line[length - 1]) != nullptr)
     length--;
   line[length] = '\0';
   const size_t first = strspn(line, " \t"), end = first + strcspn(line + first, " \t");
@@ -65,7 +65,7 @@ static long exec_script(const struct thread *t, struct exec_request r, const str
 static long exec_own(const struct thread *t, struct exec_request r, const struct place *p)
 {
   enum { LENGTH = 32 };
-  char head[LINE_BYTES] = {0}, real[PATH_MAX], path[LENGTH + 1];
+  char head[LINE_BYTES] = {}, real[PATH_MAX], path[LENGTH + 1];
   if (!S_ISREG(p->mode) || !(p->mode & S_IXUSR))
     return -EACCES;
   if (pread(p->own->fd, head, sizeof head - 1, 0) > 2 && strncmp(head, "#!", 2) == 0)
@@ -95,7 +95,7 @@ static void note_arguments(const struct thread *t, struct exec_request r)
  * path records it as an input. Returns 0 if there is no interpreter. */
 static int go_to_interpreter(const struct thread *t, struct place *p)
 {
-  char real[PATH_MAX], line[LINE_BYTES] = {0};
+  char real[PATH_MAX], line[LINE_BYTES] = {};
   const int fd = S_ISREG(p->mode) ? open(place_real_path(t, p, real), O_RDONLY | O_CLOEXEC) : -1;
   if (fd < 0)
     return 0;
@@ -128,7 +128,7 @@ long call_exec(struct thread *t)
   note_arguments(t, r);
   if (inputs_are_recorded())
     note_interpreters(t, &p);
-  if (p.own != NULL)
+  if (p.own != nullptr)
     return exec_own(t, r, &p);
   return p.is_diverted
            ? exec_instead(t, r, shared_pages_lend(place_real_path(t, &p, real)), r.words_at)

@@ -29,23 +29,23 @@ static void release(struct fifo **at)
 
 void fifos_reset(void)
 {
-  while (fifos != NULL)
+  while (fifos != nullptr)
     release(&fifos);
 }
 
 struct content *fifos_content_of(const struct stat *file)
 {
-  for (const struct fifo *f = fifos; f != NULL; f = f->next)
+  for (const struct fifo *f = fifos; f != nullptr; f = f->next)
     if (f->real.st_ino == file->st_ino && f->real.st_dev == file->st_dev)
       return f->content;
-  return NULL;
+  return nullptr;
 }
 
 /* Returns the handle of the real FIFO behind `c`, or -errno. It creates that FIFO if necessary.
  * While searching, it frees FIFOs that no longer have a name. */
 static int handle_of(struct content *c)
 {
-  for (struct fifo **at = &fifos; *at != NULL;) {
+  for (struct fifo **at = &fifos; *at != nullptr;) {
     if ((*at)->content == c)
       return (*at)->handle;
     if ((*at)->content->links == 0)
@@ -107,8 +107,8 @@ static long wait_for_other_end(struct thread *t, struct content *c, long fd)
 /* A reader keeps its descriptor open while it waits, so that a writer's open succeeds. */
 long fifos_open(struct thread *t, struct content *c, int flags)
 {
-  const long fd = t->fifo != NULL && t->fifo_fd >= 0 ? t->fifo_fd : open_at_once(t, c, flags);
-  t->fifo = NULL;
+  const long fd = t->fifo != nullptr && t->fifo_fd >= 0 ? t->fifo_fd : open_at_once(t, c, flags);
+  t->fifo = nullptr;
   if (flags & O_NONBLOCK || (fd < 0 && fd != -ENXIO))
     return fd;
   if (fd == -ENXIO)

@@ -54,7 +54,7 @@ static void get(void *bytes, size_t count)
 static void copy(int to, int from, off_t count)
 {
   while (count > 0) {
-    const ssize_t n = sendfile(to, from, NULL, (size_t)count);
+    const ssize_t n = sendfile(to, from, nullptr, (size_t)count);
     need(n > 0 || (n < 0 && errno == EINTR)); /* the watchdog's timer may interrupt it */
     count -= n > 0 ? n : 0;
   }
@@ -64,20 +64,20 @@ static void copy(int to, int from, off_t count)
 
 static void save_bytes(int fd)
 {
-  for (struct extent e = {0}; (e.at = lseek(fd, e.at + e.bytes, SEEK_DATA)) >= 0;) {
+  for (struct extent e = {}; (e.at = lseek(fd, e.at + e.bytes, SEEK_DATA)) >= 0;) {
     e.bytes = lseek(fd, e.at, SEEK_HOLE) - e.at;
     put(&e, sizeof e);
     need(lseek(fd, e.at, SEEK_SET) == e.at);
     copy(image, fd, e.bytes);
   }
-  put(&(struct extent){0}, sizeof(struct extent));
+  put(&(struct extent){}, sizeof(struct extent));
 }
 
 static void save_entry(const struct entry *e)
 {
   struct content *c = e->content;
-  struct record r = {0};
-  if (c != NULL)
+  struct record r = {};
+  if (c != nullptr)
     r = (struct record){.inode = c->inode,
                         .mode = c->mode,
                         .original_device = c->original_device,
@@ -89,7 +89,7 @@ static void save_entry(const struct entry *e)
   r.path_bytes = (int64_t)strlen(e->path) + 1;
   put(&r, sizeof r);
   put(e->path, (size_t)r.path_bytes);
-  if (c != NULL && map_get(&contents, r.inode) == NULL) {
+  if (c != nullptr && map_get(&contents, r.inode) == nullptr) {
     need(map_set(&contents, r.inode, c) == 0);
     save_bytes(c->fd);
   }
@@ -101,7 +101,7 @@ void image_save(const char *path)
   const void *entry;
   list.length = 0;
   volume_sync_all(&tree_volume);
-  for (const struct entry *e = tree_entries(); (entry = e) != NULL; e = e->next)
+  for (const struct entry *e = tree_entries(); (entry = e) != nullptr; e = e->next)
     memcpy(node_extend(&list, sizeof entry), &entry, sizeof entry);
   image = open(path, O_WRONLY | O_CLOEXEC);
   need(image >= 0);
@@ -118,7 +118,7 @@ static struct content *load_content(const struct record *r)
 {
   struct extent e;
   struct content *c = tree_make((mode_t)r->mode);
-  need(c != NULL && map_set(&contents, r->inode, c) == 0);
+  need(c != nullptr && map_set(&contents, r->inode, c) == 0);
   need(r->size <= 0 || ftruncate(c->fd, r->size) == 0);
   c->original_device = r->original_device;
   c->original_inode = r->original_inode;
@@ -140,8 +140,8 @@ void image_load(const char *path)
   for (struct record r; read(image, &r, sizeof r) == (ssize_t)sizeof r;) {
     need((size_t)r.path_bytes <= sizeof name);
     get(name, (size_t)r.path_bytes);
-    struct content *c = r.inode != 0 ? map_get(&contents, r.inode) : NULL;
-    tree_put(name, c == NULL && r.inode != 0 ? load_content(&r) : c);
+    struct content *c = r.inode != 0 ? map_get(&contents, r.inode) : nullptr;
+    tree_put(name, c == nullptr && r.inode != 0 ? load_content(&r) : c);
   }
   close_image();
 }

@@ -16,9 +16,9 @@ void inodes_reset(void)
 
 ino_t inodes_translate(ino_t real)
 {
-  if (map_get(&numbers, real) == NULL &&
+  if (map_get(&numbers, real) == nullptr &&
       map_set(&numbers, real, (void *)(FIRST_INODE + count++)) != 0)
-    (void)node_need(NULL);
+    (void)node_need(nullptr);
   return (uintptr_t)map_get(&numbers, real);
 }
 
@@ -27,5 +27,6 @@ void inodes_translate_link(char *target, size_t room)
   if (strncmp(target, "socket:[", 8) != 0 && strncmp(target, "pipe:[", 6) != 0)
     return;
   const size_t at = strcspn(target, "[") + 1;
-  (void)snprintf(target + at, room - at, "%lu]", inodes_translate(strtoul(target + at, NULL, 10)));
+  (void)snprintf(target + at, room - at, "%lu]",
+                 inodes_translate(strtoul(target + at, nullptr, 10)));
 }

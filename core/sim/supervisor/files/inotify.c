@@ -14,7 +14,7 @@
 long call_inotify_init(struct thread *t)
 {
   const int flags = (int)t->args[0];
-  int ends[2] = {0};
+  int ends[2] = {};
   if (flags & ~(IN_NONBLOCK | IN_CLOEXEC))
     return -EINVAL;
   const long at = shared_pages_lend_at(0, ends, sizeof ends);
@@ -36,7 +36,7 @@ static int find(struct thread *t, struct watcher **w)
   *w = watches_find(&d.file);
   if (d.copy < 0)
     return -EBADF;
-  return *w != NULL ? 0 : -EINVAL;
+  return *w != nullptr ? 0 : -EINVAL;
 }
 
 long call_inotify_add_watch(struct thread *t)

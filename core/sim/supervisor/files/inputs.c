@@ -27,7 +27,7 @@ int inputs_are_recorded(void)
  * within the same tick of the file system's clock would leave the same stamp. */
 static int is_too_new(const struct stat *file)
 {
-  struct timespec now = {0};
+  struct timespec now = {};
   (void)syscall(SYS_clock_gettime, CLOCK_REALTIME, &now); /* the vDSO's instruction would trap */
   const int64_t tick = file->st_ctim.tv_nsec == 0 ? 2 * SECOND : 10 * MS;
   return (now.tv_sec - file->st_ctim.tv_sec) * SECOND + now.tv_nsec - file->st_ctim.tv_nsec < tick;
@@ -41,14 +41,14 @@ static void note(const char *path, int is_listed)
     return;
   path = path[0] != '\0' ? path : "/";
   const uint64_t key = hash_bytes(path, strlen(path), (uint64_t)is_listed);
-  if (map_get(&noted, key) != NULL)
+  if (map_get(&noted, key) != nullptr)
     return;
   (void)map_set(&noted, key, &noted); /* if memory runs out, the note is merely repeated */
 
   const char *aspect = "identity";
   int64_t stamp = 0;
   const int exists = lstat(path, &file) == 0;
-  if (strchr(path, '\n') != NULL) { /* a note cannot hold this path */
+  if (strchr(path, '\n') != nullptr) { /* a note cannot hold this path */
     aspect = "unknown";
   } else if (exists && S_ISDIR(file.st_mode) && !is_listed) {
     stamp = stamp_of_identity(&file);

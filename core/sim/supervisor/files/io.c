@@ -41,9 +41,9 @@ long io_read(struct thread *t, const struct transfer *x, const struct descriptor
   uint64_t mask;
   if (S_ISREG(d->file.st_mode)) {
     struct content *own = tree_content_of(&d->file);
-    if (own != NULL && S_ISDIR(own->mode))
+    if (own != nullptr && S_ISDIR(own->mode))
       return -EISDIR;
-    if (own != NULL) {
+    if (own != nullptr) {
       usage_note_read(own);
       watches_note_content(own, IN_ACCESS);
     }
@@ -57,7 +57,7 @@ long io_read(struct thread *t, const struct transfer *x, const struct descriptor
   if (signal_fds_has(t, d->fd, &mask))
     return read_signals(t, x, d->copy, mask);
   struct watcher *w = watches_find(&d->file);
-  if (w != NULL)
+  if (w != nullptr)
     return inotify_read(t, x, d, w);
   if (S_ISFIFO(d->file.st_mode) && x->has_shortcut)
     shortcuts_allow_reads(t, d);
@@ -112,7 +112,7 @@ static void copy_to_stderr(const struct thread *t, const struct buffers *b)
   if (b->total > sizeof text || buffers_gather(t, b, text) != 0)
     return;
   const size_t length = b->total;
-  if (length == 0 || memchr(text, '\0', length) != NULL)
+  if (length == 0 || memchr(text, '\0', length) != nullptr)
     return;
   memcpy(io_extend_output(1, length), text, length);
   if (text[length - 1] != '\n')
@@ -123,7 +123,7 @@ static long write_file(struct thread *t, const struct transfer *x, const struct 
 {
   const long result = storage_write(t, x, d);
   const struct content *own = tree_content_of(&d->file);
-  if (own != NULL && own->is_log)
+  if (own != nullptr && own->is_log)
     copy_to_stderr(t, &x->buffers);
   return result;
 }

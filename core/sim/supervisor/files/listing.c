@@ -50,7 +50,7 @@ static void add(struct bytes *all, const char *name, uint64_t inode, unsigned ty
 static int is_store(const char *folder, const char *name)
 {
   char ours[PATH_MAX];
-  return strcmp(name, "store") == 0 && getcwd(ours, sizeof ours) != NULL &&
+  return strcmp(name, "store") == 0 && getcwd(ours, sizeof ours) != nullptr &&
          strcmp(ours, folder) == 0;
 }
 
@@ -71,14 +71,14 @@ static void add_real(const struct thread *t, struct bytes *all, const struct pla
   const char *folder = p->path;
   if (!place_is_special(p))
     inputs_note_listing(folder);
-  DIR *real = opendir(p->own == NULL      ? place_real_path(t, p, path)
+  DIR *real = opendir(p->own == nullptr   ? place_real_path(t, p, path)
                       : folder[0] != '\0' ? folder
                                           : "/");
-  if (real == NULL)
+  if (real == nullptr)
     return;
-  for (const struct dirent *e; (e = readdir(real)) != NULL;) {
+  for (const struct dirent *e; (e = readdir(real)) != nullptr;) {
     (void)snprintf(path, sizeof path, "%s/%s", folder, e->d_name);
-    if (strcmp(e->d_name, ".") != 0 && strcmp(e->d_name, "..") != 0 && tree_find(path) == NULL &&
+    if (strcmp(e->d_name, ".") != 0 && strcmp(e->d_name, "..") != 0 && tree_find(path) == nullptr &&
         !place_is_hidden(t, path) && !is_store(folder, e->d_name))
       add(all, e->d_name, e->d_ino, e->d_type);
   }
@@ -90,7 +90,7 @@ static void add_real(const struct thread *t, struct bytes *all, const struct pla
 static void add_ids(const struct thread *t, struct bytes *all, const char *folder)
 {
   const struct proc_path in_proc = proc_split(t, folder);
-  const int has_threads = in_proc.owner != NULL && strcmp(in_proc.rest, "/task") == 0;
+  const int has_threads = in_proc.owner != nullptr && strcmp(in_proc.rest, "/task") == 0;
   char name[16];
   if (!has_threads && strcmp(folder, "/proc") != 0)
     return;
@@ -120,9 +120,9 @@ static struct listing list(const struct thread *t, const struct place *p)
   if (!place_is_all_own(p) && !(node.is_server && is_temporary(folder)))
     add_real(t, &all, p);
   add_ids(t, &all, folder);
-  for (const struct entry *e = tree_entries(); e != NULL; e = e->next) {
+  for (const struct entry *e = tree_entries(); e != nullptr; e = e->next) {
     const char *name = tree_below(e->path, folder);
-    if (e->content != NULL && name != NULL && strchr(name, '/') == NULL)
+    if (e->content != nullptr && name != nullptr && strchr(name, '/') == nullptr)
       add(&all, name, e->content->inode, IFTODT(e->content->mode));
   }
   const struct listing l = {(struct record *)(void *)all.data, all.length / sizeof(struct record)};
@@ -168,7 +168,7 @@ long call_list(struct thread *t)
   if (!S_ISDIR(p.mode))
     return -ENOTDIR;
   const struct proc_path in_proc = proc_split(t, p.path);
-  if (in_proc.owner != NULL && strncmp(in_proc.rest, "/fd", 3) == 0)
+  if (in_proc.owner != nullptr && strncmp(in_proc.rest, "/fd", 3) == 0)
     return CALL_KERNEL;
   const int copy = descriptors_watch(t, (int)t->args[0], 0);
   int64_t position = lseek(copy, 0, SEEK_CUR);

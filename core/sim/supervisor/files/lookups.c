@@ -32,8 +32,8 @@ static int is_harmless(const struct thread *t, const struct place *p, int is_wri
 {
   struct stat file;
   const struct proc_path in_proc = proc_split(t, p->path);
-  if (in_proc.owner != NULL &&
-      (tree_below(in_proc.rest, "/fd") != NULL || strcmp(in_proc.rest, "/comm") == 0))
+  if (in_proc.owner != nullptr &&
+      (tree_below(in_proc.rest, "/fd") != nullptr || strcmp(in_proc.rest, "/comm") == 0))
     return 1;
   if (!S_ISCHR(p->mode))
     return !is_writing && (S_ISREG(p->mode) || S_ISDIR(p->mode));
@@ -76,7 +76,7 @@ static int prepare(const struct thread *t, struct place *p, int flags, mode_t mo
     return -ELOOP;
   if (S_ISDIR(p->mode) && (is_writing || flags & O_CREAT))
     return -EISDIR;
-  if (p->own != NULL)
+  if (p->own != nullptr)
     return prepare_own(p, flags, is_writing);
   if (is_harmless(t, p, is_writing))
     return 0;
@@ -101,7 +101,7 @@ static long open_unnamed(struct thread *t, const struct place *folder, int flags
   if ((flags & O_ACCMODE) == O_RDONLY)
     return -EINVAL;
   struct content *own = tree_make(S_IFREG | mode);
-  if (own == NULL)
+  if (own == nullptr)
     return -ENOSPC;
   const long fd = open_ours(t, own->fd, flags);
   tree_close_unnamed(own);
@@ -136,10 +136,10 @@ static long open_real(struct thread *t, const struct place *p, int flags)
  * their files that way. */
 static void note_open(const struct place *p, int flags)
 {
-  const int is_read = p->own != NULL && S_ISREG(p->mode) && (flags & O_ACCMODE) == O_RDONLY;
+  const int is_read = p->own != nullptr && S_ISREG(p->mode) && (flags & O_ACCMODE) == O_RDONLY;
   if (p->mode == 0 && flags & O_CREAT)
     usage_note(TURN_NOTE_WROTE, p->path);
-  if (p->own != NULL && S_ISREG(p->mode))
+  if (p->own != nullptr && S_ISREG(p->mode))
     usage_note_open(p->own, flags);
   if (is_read || (p->mode == 0 && (!(flags & O_CREAT) || flags & O_EXCL)))
     usage_note(TURN_NOTE_SOUGHT, p->path);
@@ -151,7 +151,7 @@ long call_open(struct thread *t)
   const int flags = (int)t->args[2];
   const mode_t mode = (mode_t)t->args[3] & 07777 & ~t->process->umask;
   const int stays = flags & O_NOFOLLOW || (flags & O_CREAT && flags & O_EXCL);
-  if (t->fifo != NULL)
+  if (t->fifo != nullptr)
     return fifos_open(t, t->fifo, flags);
   int error = place_find(t, t->args[0], t->args[1], stays ? AT_SYMLINK_NOFOLLOW : 0, &p);
   if (error == 0 && (flags & O_TMPFILE) == O_TMPFILE)
@@ -164,9 +164,9 @@ long call_open(struct thread *t)
     return error == -ENOENT && proc_is_hidden(t, p.path) ? proc_refuse(t, p.path) : error;
   if (!(flags & O_PATH))
     watches_note_open(p.path, p.mode, p.own);
-  if (p.own != NULL && S_ISFIFO(p.mode) && !(flags & O_PATH))
+  if (p.own != nullptr && S_ISFIFO(p.mode) && !(flags & O_PATH))
     return fifos_open(t, p.own, flags);
-  return p.own != NULL ? open_ours(t, p.own->fd, flags) : open_real(t, &p, flags);
+  return p.own != nullptr ? open_ours(t, p.own->fd, flags) : open_real(t, &p, flags);
 }
 
 /* --- stat --------------------------------------------------------------- */
@@ -183,24 +183,24 @@ static void settle(struct stat *file, int is_special)
 {
   const struct content *own =
     S_ISFIFO(file->st_mode) ? fifos_content_of(file) : tree_content_of(file);
-  if (own != NULL) {
+  if (own != nullptr) {
     file->st_dev = tree_device();
     file->st_mode = own->mode;
     file->st_ino = own->inode;
     file->st_nlink = (nlink_t)own->links;
     file->st_mtim = timespec_of(own->changed);
   } else if (!S_ISREG(file->st_mode) || file->st_nlink == 0 || is_special) {
-    file->st_mtim = (struct timespec){0};
+    file->st_mtim = (struct timespec){};
   }
-  if (own != NULL && own->original_inode != 0) { /* a copy keeps the identity of the real file */
+  if (own != nullptr && own->original_inode != 0) { /* a copy keeps the identity of the real file */
     file->st_dev = own->original_device;
     file->st_ino = own->original_inode;
   }
-  if (own == NULL && (S_ISSOCK(file->st_mode) || S_ISFIFO(file->st_mode)))
+  if (own == nullptr && (S_ISSOCK(file->st_mode) || S_ISFIFO(file->st_mode)))
     file->st_ino = inodes_translate(file->st_ino);
-  if (own != NULL)
+  if (own != nullptr)
     file->st_blksize = VOLUME_PAGE; /* a memfd would report the machine's page size */
-  if (own != NULL && node.is_server) {
+  if (own != nullptr && node.is_server) {
     file->st_uid = node_user();
     file->st_gid = node_group();
   }
@@ -210,7 +210,7 @@ static void settle(struct stat *file, int is_special)
   }
   file->st_blocks = (file->st_size + 511) / 512;
   file->st_ctim = file->st_mtim;
-  file->st_atim = own != NULL ? timespec_of(own->accessed) : file->st_mtim;
+  file->st_atim = own != nullptr ? timespec_of(own->accessed) : file->st_mtim;
 }
 
 static int stat_fd(struct thread *t, long fd, struct stat *file)
@@ -242,7 +242,7 @@ static int stat_path(struct thread *t, const struct path_request *r, struct stat
   const int error = ask_for(t, r, &p);
   if (error != 0)
     return error;
-  const int is_link = S_ISLNK(p.mode) && p.own == NULL;
+  const int is_link = S_ISLNK(p.mode) && p.own == nullptr;
   if (fstatat(AT_FDCWD, place_real_path(t, &p, real), file, is_link ? AT_SYMLINK_NOFOLLOW : 0) != 0)
     return -errno;
   if (r->flags & AT_SYMLINK_NOFOLLOW &&
@@ -254,7 +254,7 @@ static int stat_path(struct thread *t, const struct path_request *r, struct stat
 
 long call_stat(struct thread *t)
 {
-  struct stat file = {0};
+  struct stat file = {};
   const struct path_request r = path_decode(t);
   const int error = stat_path(t, &r, &file);
   return error != 0 ? error : tracee_poke(t, r.rest[0], &file, sizeof file);
@@ -267,7 +267,7 @@ static struct statx_timestamp stamp_of(struct timespec time)
 
 long call_statx(struct thread *t)
 {
-  struct stat file = {0};
+  struct stat file = {};
   const struct path_request r = path_decode(t);
   const int error = stat_path(t, &r, &file);
   const struct statx facts = {.stx_mask = STATX_BASIC_STATS,
@@ -322,7 +322,7 @@ long call_access(struct thread *t)
   const int error = ask_for(t, &r, &p);
   if (error != 0)
     return error;
-  if (p.own != NULL || S_ISLNK(p.mode))
+  if (p.own != nullptr || S_ISLNK(p.mode))
     return check_access(p.mode, wanted);
   return access(place_real_path(t, &p, real), wanted & ~W_OK) == 0 ? 0 : -errno;
 }
@@ -353,7 +353,7 @@ long call_chdir(struct thread *t)
                                        : place_need(t, AT_FDCWD, t->args[0], 0, &p);
   if (error == 0 && !S_ISDIR(p.mode))
     error = -ENOTDIR;
-  if (error == 0 && p.own == NULL)
+  if (error == 0 && p.own == nullptr)
     error = inject_call(t, SYS_chdir, (long[6]){shared_pages_lend(place_real_path(t, &p, real))});
   if (error != 0)
     return error;

@@ -45,14 +45,14 @@ static int visit_fd(int fd, void *ctx)
 
 static void visit_all(struct search *s)
 {
-  for (s->process = node.processes; s->process != NULL; s->process = s->process->next)
+  for (s->process = node.processes; s->process != nullptr; s->process = s->process->next)
     if (!s->process->has_ended)
       (void)tracee_visit_fds(s->process, visit_fd, s);
 }
 
 static void flag(struct search *s, int copy, struct content *own)
 {
-  if (s->file == NULL || (own != NULL && &own->file == s->file))
+  if (s->file == nullptr || (own != nullptr && &own->file == s->file))
     open_files_set_errors(copy, open_files_errors(copy) | s->error);
 }
 
@@ -64,7 +64,7 @@ void open_files_flag(struct volume_file *f, unsigned error)
 static void collect(struct search *s, int copy, struct content *own)
 {
   (void)copy;
-  if (own != NULL)
+  if (own != nullptr)
     tree_need(map_set(&s->open, own->inode, own));
 }
 
@@ -77,12 +77,12 @@ void open_files_free_removed(void)
 {
   struct search s = {.visit = collect};
   struct content *c = tree_contents();
-  while (c != NULL && !may_be_freed(c))
+  while (c != nullptr && !may_be_freed(c))
     c = c->next;
-  if (c != NULL)
+  if (c != nullptr)
     visit_all(&s);
-  for (; c != NULL; c = c->next)
-    if (may_be_freed(c) && map_get(&s.open, c->inode) == NULL)
+  for (; c != nullptr; c = c->next)
+    if (may_be_freed(c) && map_get(&s.open, c->inode) == nullptr)
       volume_free_blocks(&tree_volume, &c->file);
   map_free(&s.open);
 }

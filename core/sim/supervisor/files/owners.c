@@ -11,9 +11,9 @@ int owners_set(const struct descriptor *d, struct f_owner_ex owner)
     return -EBADF;
   if (owner.pid != 0 && owner.type == F_OWNER_PGRP)
     return notes_refuse(EINVAL, "called fcntl for F_SETOWN with a process group");
-  if (owner.pid != 0 && t == NULL)
+  if (owner.pid != 0 && t == nullptr)
     return -ESRCH;
-  if (t != NULL) {
+  if (t != nullptr) {
     owner.pid = t->tid;
     t->process->owns_descriptors = 1;
   }

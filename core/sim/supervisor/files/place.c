@@ -22,7 +22,7 @@ enum { MAX_LINKS = 40, MAX_LENGTH = PATH_MAX - 32 }; /* leaves room for a pid */
 static int has_last_name(const char *path, const char *name)
 {
   const char *slash = strrchr(path, '/');
-  return slash != NULL && strcmp(slash + 1, name) == 0;
+  return slash != nullptr && strcmp(slash + 1, name) == 0;
 }
 
 /* Python's caches are hidden, since any run of the program, even in real time, may write them. The
@@ -35,7 +35,7 @@ static int is_python_cache(const char *path)
 int place_is_hidden(const struct thread *t, const char *path)
 {
   if (is_python_cache(path))
-    return strstr(path, "/lib/py") == NULL && strstr(path, "/lib64/py") == NULL;
+    return strstr(path, "/lib/py") == nullptr && strstr(path, "/lib64/py") == nullptr;
   return proc_is_hidden(t, path) || strncmp(path, "/tmp/hsperfdata_", 16) == 0 ||
          strcmp(path, "/dev/tty") == 0;
 }
@@ -48,21 +48,21 @@ int place_is_special(const struct place *p)
 
 int place_is_all_own(const struct place *p)
 {
-  return p->own != NULL && p->own->original_inode == 0;
+  return p->own != nullptr && p->own->original_inode == 0;
 }
 
 void place_note_program(const struct place *p)
 {
-  if (p->own == NULL && S_ISREG(p->mode) && !place_is_special(p))
+  if (p->own == nullptr && S_ISREG(p->mode) && !place_is_special(p))
     notes_add_once(TURN_NOTE_PROGRAM, p->path);
 }
 
 char *place_real_path(const struct thread *t, const struct place *p, char to[PATH_MAX])
 {
   const struct proc_path in_proc = proc_split(t, p->path);
-  if (p->own != NULL)
+  if (p->own != nullptr)
     (void)snprintf(to, PATH_MAX, "/proc/%d/fd/%d", (int)getpid(), p->own->fd);
-  else if (in_proc.owner != NULL)
+  else if (in_proc.owner != nullptr)
     (void)snprintf(to, PATH_MAX, "/proc/%d%.*s", (int)in_proc.owner->tid, MAX_LENGTH, in_proc.rest);
   else
     (void)snprintf(to, PATH_MAX, "%s", p->path[0] != '\0' ? p->path : "/");
@@ -78,10 +78,10 @@ static int look(const struct thread *t, struct place *p, int is_in_own_folder)
   char real[PATH_MAX];
   struct stat file;
   const struct entry *e = tree_find(p->path);
-  p->own = e != NULL ? e->content : NULL;
-  p->mode = p->own != NULL ? p->own->mode : 0;
-  p->is_diverted |= e != NULL || proc_split(t, p->path).has_ids;
-  if (e != NULL || is_in_own_folder || place_is_hidden(t, p->path))
+  p->own = e != nullptr ? e->content : nullptr;
+  p->mode = p->own != nullptr ? p->own->mode : 0;
+  p->is_diverted |= e != nullptr || proc_split(t, p->path).has_ids;
+  if (e != nullptr || is_in_own_folder || place_is_hidden(t, p->path))
     return 0;
   if (inputs_are_recorded() && !place_is_special(p))
     inputs_note_lookup(p->path);
@@ -100,7 +100,7 @@ static int go_to(const struct thread *t, struct place *p, const char *path)
 static int go_up(const struct thread *t, struct place *p)
 {
   char *slash = strrchr(p->path, '/');
-  if (slash != NULL)
+  if (slash != nullptr)
     *slash = '\0';
   return look(t, p, 0);
 }
@@ -126,7 +126,7 @@ static struct content *behind_link(const char *real, struct stat *file)
 {
   if (stat(real, file) != 0) {
     *file = (struct stat){.st_nlink = 1};
-    return NULL;
+    return nullptr;
   }
   return S_ISFIFO(file->st_mode) ? fifos_content_of(file) : tree_content_of(file);
 }
@@ -135,15 +135,15 @@ long place_read_link(const struct thread *t, const struct place *p, char to[PATH
 {
   char real[PATH_MAX];
   struct stat file;
-  const int is_in_proc = proc_split(t, p->path).owner != NULL;
+  const int is_in_proc = proc_split(t, p->path).owner != nullptr;
   const int made_up = is_in_proc ? proc_read_link(t, p->path, to) : 0;
   if (made_up > 0 || !S_ISLNK(p->mode))
     return made_up > 0 ? made_up : -EINVAL;
-  if (p->own != NULL)
+  if (p->own != nullptr)
     return pread(p->own->fd, to, PATH_MAX - 1, 0);
   (void)place_real_path(t, p, real);
-  const struct content *own = is_in_proc ? behind_link(real, &file) : NULL;
-  if (own != NULL && own->links > 0) {
+  const struct content *own = is_in_proc ? behind_link(real, &file) : nullptr;
+  if (own != nullptr && own->links > 0) {
     const char *path = tree_path_of(own);
     return snprintf(to, PATH_MAX, "%.*s", MAX_LENGTH, path[0] != '\0' ? path : "/");
   }
@@ -164,17 +164,17 @@ static int is_dead_end(const struct thread *t, struct place *p)
 {
   char real[PATH_MAX], target[2];
   struct stat file;
-  if (proc_split(t, p->path).owner == NULL)
+  if (proc_split(t, p->path).owner == nullptr)
     return 0;
   struct content *own = behind_link(place_real_path(t, p, real), &file);
-  if (own != NULL && own->links == 0) {
+  if (own != nullptr && own->links == 0) {
     if (own->fd < 0)
       own->fd = open(real, (S_ISFIFO(own->mode) ? O_PATH : O_RDWR) | O_CLOEXEC);
     p->own = own;
     p->mode = own->mode;
     return 1;
   }
-  if (own != NULL ||
+  if (own != nullptr ||
       (file.st_nlink > 0 && readlink(real, target, sizeof target) > 0 && target[0] == '/'))
     return 0;
   p->mode =
@@ -261,25 +261,25 @@ int place_check_folder(const struct place *p)
 {
   char folder[PATH_MAX];
   const char *slash = strrchr(p->path, '/');
-  (void)snprintf(folder, sizeof folder, "%.*s", slash != NULL ? (int)(slash - p->path) : 0,
+  (void)snprintf(folder, sizeof folder, "%.*s", slash != nullptr ? (int)(slash - p->path) : 0,
                  p->path);
   const struct entry *e = tree_find(folder);
-  const int is_read_only = e != NULL && e->content != NULL && e->content->original_inode == 0 &&
-                           !(e->content->mode & S_IWUSR);
+  const int is_read_only = e != nullptr && e->content != nullptr &&
+                           e->content->original_inode == 0 && !(e->content->mode & S_IWUSR);
   return is_read_only && geteuid() != 0 ? -EACCES : 0;
 }
 
 static int make(const struct thread *t, struct place *p, mode_t mode,
                 void (*put)(const char *path, struct content *c))
 {
-  if (is_python_cache(p->path) || strstr(p->path, "/__pycache__/") != NULL) {
+  if (is_python_cache(p->path) || strstr(p->path, "/__pycache__/") != nullptr) {
     notes_add_once(TURN_NOTE_BYTECODE, p->path);
     return -EACCES;
   }
   if (place_is_special(p) || place_is_hidden(t, p->path))
     return -EACCES;
   p->own = tree_make(mode);
-  if (p->own == NULL)
+  if (p->own == nullptr)
     return notes_refuse(ENOSPC, "made more files than ulimit -Hn allows");
   p->own->file.is_in_memory = tree_is_in_memory(p->path);
   put(p->path, p->own);
@@ -321,7 +321,7 @@ static int own_bytes(const struct thread *t, struct place *p)
   if (real < 0)
     return -errno;
   int error = make(t, p, p->mode, tree_put_copy);
-  for (ssize_t n; error == 0 && (n = sendfile(p->own->fd, real, NULL, 1 << 30)) != 0;)
+  for (ssize_t n; error == 0 && (n = sendfile(p->own->fd, real, nullptr, 1 << 30)) != 0;)
     if (n < 0 && errno != EINTR)
       error = -errno;
   (void)close(real);
@@ -332,7 +332,7 @@ int place_own(const struct thread *t, struct place *p, int is_emptied)
 {
   char path[PATH_MAX];
   struct stat real;
-  if (p->own != NULL)
+  if (p->own != nullptr)
     return 0;
   if (S_ISLNK(p->mode))
     return own_link(t, p);
@@ -341,7 +341,7 @@ int place_own(const struct thread *t, struct place *p, int is_emptied)
     return -EPERM;
   const int has_bytes = S_ISREG(p->mode) && !is_emptied;
   const int error = has_bytes ? own_bytes(t, p) : make(t, p, p->mode, tree_put_copy);
-  if (error != 0 || p->own == NULL)
+  if (error != 0 || p->own == nullptr)
     return error;
   if (has_bytes)
     p->own->changed = p->own->accessed = real.st_mtim.tv_sec * SECOND + real.st_mtim.tv_nsec;

@@ -26,7 +26,7 @@
 
 static int parent_of(const struct process *p)
 {
-  return p->parent != NULL && !p->parent->has_ended ? p->parent->id : node.root->id - 1;
+  return p->parent != nullptr && !p->parent->has_ended ? p->parent->id : node.root->id - 1;
 }
 
 static int threads_of(const struct process *p)
@@ -221,7 +221,7 @@ struct shown {
 };
 
 static const struct shown of_process[] = {
-  {"/auxv", write_auxv, NULL},
+  {"/auxv", write_auxv, nullptr},
   {.path = "/cmdline"},
   {.path = "/comm"},
   {.path = "/cwd"},
@@ -233,16 +233,16 @@ static const struct shown of_process[] = {
   {.path = "/loginuid"},
   {.path = "/maps"},
   {.path = "/root"},
-  {"/net/tcp", write_tcp, NULL},
-  {"/net/udp", write_udp, NULL},
-  {"/smaps", write_smaps, NULL},
-  {"/stat", write_stat, NULL},
-  {"/statm", write_statm, NULL},
-  {"/status", write_status, NULL},
-  {"/cgroup", NULL, "0::/\n"}, /* and no cgroup is mounted, so the program has no limits */
-  {"/mounts", NULL, "tmpfs / tmpfs rw 0 0\nproc /proc proc rw 0 0\n"},
-  {"/mountinfo", NULL, "1 1 0:1 / / rw - tmpfs tmpfs rw\n2 1 0:2 / /proc rw - proc proc rw\n"},
-  {NULL, NULL, NULL}};
+  {"/net/tcp", write_tcp, nullptr},
+  {"/net/udp", write_udp, nullptr},
+  {"/smaps", write_smaps, nullptr},
+  {"/stat", write_stat, nullptr},
+  {"/statm", write_statm, nullptr},
+  {"/status", write_status, nullptr},
+  {"/cgroup", nullptr, "0::/\n"}, /* and no cgroup is mounted, so the program has no limits */
+  {"/mounts", nullptr, "tmpfs / tmpfs rw 0 0\nproc /proc proc rw 0 0\n"},
+  {"/mountinfo", nullptr, "1 1 0:1 / / rw - tmpfs tmpfs rw\n2 1 0:2 / /proc rw - proc proc rw\n"},
+  {nullptr, nullptr, nullptr}};
 
 static const struct shown of_machine[] = {
   {.path = "/proc/mounts"},
@@ -251,20 +251,20 @@ static const struct shown of_machine[] = {
   {.path = "/proc/sys/kernel/hostname"},
   {.path = "/proc/sys/kernel/osrelease"},
   {.path = "/proc/sys/kernel/ostype"},
-  {"/proc/cpuinfo", write_cpuinfo, NULL},
-  {"/proc/meminfo", write_meminfo, NULL},
-  {"/proc/stat", write_machine_stat, NULL},
-  {"/proc/uptime", write_uptime, NULL},
-  {"/proc/loadavg", NULL, "0.00 0.00 0.00 1/1 1\n"},
-  {"/proc/sys/kernel/random/uuid", write_uuid, NULL},
-  {"/proc/sys/kernel/random/boot_id", NULL, "68656172-7361-4900-8000-000000000000\n"},
-  {"/proc/sys/fs/pipe-max-size", NULL, "1048576\n"},
-  {"/proc/sys/net/core/somaxconn", NULL, "4096\n"},
-  {"/proc/sys/net/ipv4/ip_local_port_range", NULL, "32768\t60999\n"},
-  {"/sys/devices/system/cpu/online", write_processors, NULL},
-  {"/sys/devices/system/cpu/possible", write_processors, NULL},
-  {"/sys/devices/system/cpu/present", write_processors, NULL},
-  {NULL, NULL, NULL}};
+  {"/proc/cpuinfo", write_cpuinfo, nullptr},
+  {"/proc/meminfo", write_meminfo, nullptr},
+  {"/proc/stat", write_machine_stat, nullptr},
+  {"/proc/uptime", write_uptime, nullptr},
+  {"/proc/loadavg", nullptr, "0.00 0.00 0.00 1/1 1\n"},
+  {"/proc/sys/kernel/random/uuid", write_uuid, nullptr},
+  {"/proc/sys/kernel/random/boot_id", nullptr, "68656172-7361-4900-8000-000000000000\n"},
+  {"/proc/sys/fs/pipe-max-size", nullptr, "1048576\n"},
+  {"/proc/sys/net/core/somaxconn", nullptr, "4096\n"},
+  {"/proc/sys/net/ipv4/ip_local_port_range", nullptr, "32768\t60999\n"},
+  {"/sys/devices/system/cpu/online", write_processors, nullptr},
+  {"/sys/devices/system/cpu/possible", write_processors, nullptr},
+  {"/sys/devices/system/cpu/present", write_processors, nullptr},
+  {nullptr, nullptr, nullptr}};
 
 /* --- paths -------------------------------------------------------------- */
 
@@ -274,7 +274,7 @@ static int take_number(const char **name)
   const size_t digits = strspn(*name, "0123456789");
   if (digits == 0 || digits > 9 || ((*name)[digits] != '/' && (*name)[digits] != '\0'))
     return 0;
-  const int number = (int)strtol(*name, NULL, 10);
+  const int number = (int)strtol(*name, nullptr, 10);
   *name += digits;
   return number;
 }
@@ -289,8 +289,8 @@ static int take_name(const char **rest, const char *name)
 
 struct proc_path proc_split(const struct thread *t, const char *path)
 {
-  struct proc_path p = {NULL, tree_below(path, "/proc"), 0};
-  if (p.rest == NULL)
+  struct proc_path p = {nullptr, tree_below(path, "/proc"), 0};
+  if (p.rest == nullptr)
     return p;
   if (take_name(&p.rest, "self")) {
     p.owner = t->id == t->process->id ? t : node_thread(t->process->id);
@@ -298,25 +298,26 @@ struct proc_path proc_split(const struct thread *t, const char *path)
     p.owner = take_name(&p.rest, "thread-self") ? t : node_thread(take_number(&p.rest));
     p.has_ids = 1;
   }
-  const char *task = p.owner != NULL ? tree_below(p.rest, "/task") : NULL;
-  if (task != NULL) {
+  const char *task = p.owner != nullptr ? tree_below(p.rest, "/task") : nullptr;
+  if (task != nullptr) {
     const struct thread *other = node_thread(take_number(&task));
-    p = (struct proc_path){other != NULL && other->process == p.owner->process ? other : NULL, task,
-                           1};
+    p = (struct proc_path){other != nullptr && other->process == p.owner->process ? other : nullptr,
+                           task, 1};
   }
   return p;
 }
 
 int proc_is_hidden(const struct thread *t, const char *path)
 {
-  if (tree_below(path, "/proc") == NULL && tree_below(path, "/sys") == NULL)
+  if (tree_below(path, "/proc") == nullptr && tree_below(path, "/sys") == nullptr)
     return 0;
   const struct proc_path p = proc_split(t, path);
-  const char *name = p.owner != NULL ? p.rest : path;
-  if (!node.is_server && strstr(name, "/net") != NULL)
+  const char *name = p.owner != nullptr ? p.rest : path;
+  if (!node.is_server && strstr(name, "/net") != nullptr)
     return 1;
-  for (const struct shown *s = p.owner != NULL ? of_process : of_machine; s->path != NULL; s++)
-    if (tree_is_within(name, s->path) || tree_below(s->path, name) != NULL)
+  for (const struct shown *s = p.owner != nullptr ? of_process : of_machine; s->path != nullptr;
+       s++)
+    if (tree_is_within(name, s->path) || tree_below(s->path, name) != nullptr)
       return s->write == write_smaps && !processor_traits.needs_smaps;
   return strcmp(name, "/task") != 0;
 }
@@ -327,7 +328,7 @@ int proc_refuse(const struct thread *t, const char *path)
                                          "/smaps"};
   char real[PATH_MAX + 16];
   const struct proc_path p = proc_split(t, path);
-  int is_needed = p.owner != NULL;
+  int is_needed = p.owner != nullptr;
   for (size_t i = 0; i < COUNT(optional); i++)
     is_needed = is_needed && !tree_is_within(p.rest, optional[i]);
   if (is_needed)
@@ -341,11 +342,11 @@ void proc_hide_ids(char path[PATH_MAX])
 {
   char hidden[PATH_MAX];
   const char *rest = tree_below(path, "/proc");
-  int id = rest != NULL ? node_id_of_thread(take_number(&rest)) : 0;
+  int id = rest != nullptr ? node_id_of_thread(take_number(&rest)) : 0;
   if (id == 0)
     return;
   const char *task = tree_below(rest, "/task");
-  if (task != NULL) {
+  if (task != nullptr) {
     id = node_id_of_thread(take_number(&task));
     rest = task;
   }
@@ -360,7 +361,7 @@ int proc_read_link(const struct thread *t, const char *path, char to[PATH_MAX])
     return snprintf(to, PATH_MAX, "%d", t->process->id);
   if (strcmp(path, "/proc/thread-self") == 0)
     return snprintf(to, PATH_MAX, "%d/task/%d", t->process->id, t->id);
-  if (p.owner == NULL || strcmp(p.rest, "/cwd") != 0)
+  if (p.owner == nullptr || strcmp(p.rest, "/cwd") != 0)
     return 0;
   const char *folder = p.owner->process->folder;
   return snprintf(to, PATH_MAX, "%s", folder[0] != '\0' ? folder : "/");
@@ -369,15 +370,15 @@ int proc_read_link(const struct thread *t, const char *path, char to[PATH_MAX])
 int proc_make_up(const struct thread *t, const char *path)
 {
   const struct proc_path p = proc_split(t, path);
-  const struct shown *s = p.owner != NULL ? of_process : of_machine;
-  while (s->path != NULL && strcmp(s->path, p.owner != NULL ? p.rest : path) != 0)
+  const struct shown *s = p.owner != nullptr ? of_process : of_machine;
+  while (s->path != nullptr && strcmp(s->path, p.owner != nullptr ? p.rest : path) != 0)
     s++;
-  if ((s->write == NULL && s->text == NULL) || (s->write == write_auxv && auxv_is_real()))
+  if ((s->write == nullptr && s->text == nullptr) || (s->write == write_auxv && auxv_is_real()))
     return -1;
   const int fd = memfd_create("hearsay-proc", MFD_CLOEXEC);
   if (fd < 0)
     node_fail(ENDING_ENGINE, "has more than this machine allows of open files");
-  if (s->write != NULL)
+  if (s->write != nullptr)
     s->write(fd, p.owner);
   else
     (void)dprintf(fd, "%s", s->text);

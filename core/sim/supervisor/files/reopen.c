@@ -19,7 +19,7 @@ void reopen_later(const char *path, const struct stat *real, struct content *c)
 {
   c->original_device = real->st_dev;
   c->original_inode = real->st_ino;
-  for (struct process *p = node.processes; p != NULL; p = p->next) {
+  for (struct process *p = node.processes; p != nullptr; p = p->next) {
     p->has_stale_files = 1;
     if (!p->has_ended && tracee_visit_mappings(p, maps_shared, &path))
       (void)notes_refuse(0, "changed the real file %s while it had it open with mmap", path);
@@ -44,8 +44,8 @@ static int look_at(int fd, void *ctx)
   char path[64];
   struct stat file;
   (void)snprintf(path, sizeof path, "/proc/%d/fd/%d", (int)pid, fd);
-  struct stale new = {fd, stat(path, &file) == 0 ? tree_copy_of(&file) : NULL, -1};
-  if (new.copy == NULL)
+  struct stale new = {fd, stat(path, &file) == 0 ? tree_copy_of(&file) : nullptr, -1};
+  if (new.copy == nullptr)
     return 0;
   const struct stale *earlier = (const void *)s->found.data;
   for (size_t i = 0; i < s->found.length / sizeof new; i++)

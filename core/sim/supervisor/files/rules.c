@@ -24,8 +24,8 @@ int rules_exist(void)
 
 const char *rules_path_of(const struct content *c)
 {
-  const char *path = c != NULL ? tree_path_of(c) : NULL;
-  return path != NULL ? path : "";
+  const char *path = c != nullptr ? tree_path_of(c) : nullptr;
+  return path != nullptr ? path : "";
 }
 
 enum disk_outcome rules_look_up(const char *path, enum disk_call call)
@@ -60,7 +60,7 @@ void rules_trace(const struct content *c, struct disk_step step)
   static struct bytes text;
   if (!node.is_inspected)
     return;
-  if (step.path == NULL)
+  if (step.path == nullptr)
     step.path = rules_path_of(c);
   text.length = 0;
   tree_need(disk_trace_format(&text, &step));

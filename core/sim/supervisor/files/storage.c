@@ -26,7 +26,7 @@ enum { MAX_FILE_BYTES = 1 << 30, BLOCK_BYTES = 512 }; /* holes do not count */
 static struct content *writable(int copy, struct stat *file)
 {
   if (fstat(copy, file) != 0 || (fcntl(copy, F_GETFL) & O_ACCMODE) == O_RDONLY)
-    return NULL;
+    return nullptr;
   return tree_content_of(file);
 }
 
@@ -73,11 +73,11 @@ long call_map(struct thread *t)
 {
   struct stat file;
   const int copy = t->args[3] & MAP_ANONYMOUS ? -1 : descriptors_watch(t, (int)t->args[4], 0);
-  struct content *own = copy >= 0 && fstat(copy, &file) == 0 ? tree_content_of(&file) : NULL;
-  if (own == NULL)
+  struct content *own = copy >= 0 && fstat(copy, &file) == 0 ? tree_content_of(&file) : nullptr;
+  if (own == nullptr)
     return CALL_KERNEL;
   usage_note_read(own);
-  if (writable(copy, &file) != NULL) {
+  if (writable(copy, &file) != nullptr) {
     usage_note_write(own);
     mapped_begin(own);
   }
@@ -88,7 +88,7 @@ long call_map(struct thread *t)
 long call_madvise(struct thread *t)
 {
   (void)t;
-  for (struct content *c = tree_contents(); c != NULL; c = c->next)
+  for (struct content *c = tree_contents(); c != nullptr; c = c->next)
     touched_forget(c);
   return CALL_KERNEL;
 }
@@ -99,8 +99,8 @@ long call_fadvise(struct thread *t)
   struct stat file;
   const off_t at = t->args[1], count = t->args[2];
   const int copy = tree_volume.failures > 0 ? descriptors_watch(t, (int)t->args[0], 0) : -1;
-  struct content *own = copy >= 0 && fstat(copy, &file) == 0 ? tree_content_of(&file) : NULL;
-  if (own != NULL && at >= 0 && count >= 0)
+  struct content *own = copy >= 0 && fstat(copy, &file) == 0 ? tree_content_of(&file) : nullptr;
+  if (own != nullptr && at >= 0 && count >= 0)
     drive_evict(own, at, count == 0 || count >= file.st_size - at ? INT64_MAX : at + count);
   return CALL_KERNEL;
 }
@@ -148,14 +148,14 @@ long storage_prepare(int copy, off_t at, size_t count)
 {
   struct stat file;
   struct content *own = writable(copy, &file);
-  return own != NULL && count > 0 ? prepare_write(own, &file, at, count) : (long)count;
+  return own != nullptr && count > 0 ? prepare_write(own, &file, at, count) : (long)count;
 }
 
 long storage_end_write(struct thread *t, const struct descriptor *d)
 {
   struct stat file;
   const int flags = fcntl(d->copy, F_GETFL);
-  if (!(flags & O_DSYNC) || writable(d->copy, &file) == NULL)
+  if (!(flags & O_DSYNC) || writable(d->copy, &file) == nullptr)
     return (long)t->moved;
   return syncs_begin(t, d, (flags & O_SYNC) != O_SYNC);
 }
@@ -163,7 +163,7 @@ long storage_end_write(struct thread *t, const struct descriptor *d)
 /* Writes only the first bytes of a transfer. */
 static long write_part(const struct thread *t, const struct transfer *x, int copy, size_t count)
 {
-  struct bytes all = {0};
+  struct bytes all = {};
   long result = buffers_gather(t, &x->buffers, node_extend(&all, x->buffers.total));
   const struct iovec part = {all.data, count};
   if (result == 0 && (result = pwritev2(copy, &part, 1, x->offset, x->file_flags & RWF_APPEND)) < 0)
@@ -176,7 +176,7 @@ long storage_write(struct thread *t, const struct transfer *x, const struct desc
 {
   struct content *own = tree_content_of(&d->file);
   const int flags = fcntl(d->copy, F_GETFL);
-  if (own == NULL || (flags & O_ACCMODE) == O_RDONLY || x->buffers.total == 0)
+  if (own == nullptr || (flags & O_ACCMODE) == O_RDONLY || x->buffers.total == 0)
     return CALL_KERNEL;
   off_t at = x->offset;
   if (flags & O_APPEND || x->file_flags & RWF_APPEND)
@@ -234,9 +234,9 @@ long call_ftruncate(struct thread *t)
 {
   struct stat file;
   struct content *own = writable(descriptors_watch(t, (int)t->args[0], 0), &file);
-  if (own != NULL && own->fd >= 0)
+  if (own != nullptr && own->fd >= 0)
     return storage_resize(own, t->args[1]);
-  if (own != NULL && t->args[1] >= 0)
+  if (own != nullptr && t->args[1] >= 0)
     tree_need(volume_resize(&tree_volume, &own->file, file.st_size, t->args[1]));
   return CALL_KERNEL;
 }
@@ -265,7 +265,7 @@ long call_fallocate(struct thread *t)
   const int mode = (int)t->args[1], copy = descriptors_watch(t, (int)t->args[0], 0);
   const off_t at = t->args[2], count = t->args[3];
   struct content *own = writable(copy, &file);
-  if (own == NULL || at < 0 || count <= 0)
+  if (own == nullptr || at < 0 || count <= 0)
     return CALL_KERNEL;
   if (count > MAX_OFFSET - at)
     return -EFBIG;

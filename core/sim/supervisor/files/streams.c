@@ -28,7 +28,7 @@ int streams_may_wait(int copy, int flags)
 
 long streams_wait(struct thread *t, int copy, int timeout_option)
 {
-  struct timeval limit = {0};
+  struct timeval limit = {};
   if (!t->is_retry &&
       getsockopt(copy, SOL_SOCKET, timeout_option, &limit, &(socklen_t){sizeof limit}) == 0 &&
       timerisset(&limit))

@@ -31,9 +31,9 @@ static enum disk_outcome look_up(const struct thread *t, const char **path)
     outcome = DISK_WORKS;
   if (!is_of_disk(s) || !rules_exist())
     return outcome;
-  for (const struct content *c = tree_contents(); c != NULL; c = c->next) {
-    const char *own = volume_must_write(&tree_volume, s, &c->file) ? rules_path_of(c) : NULL;
-    if (own != NULL && rules_look_up(own, DISK_SYNC) > outcome) {
+  for (const struct content *c = tree_contents(); c != nullptr; c = c->next) {
+    const char *own = volume_must_write(&tree_volume, s, &c->file) ? rules_path_of(c) : nullptr;
+    if (own != nullptr && rules_look_up(own, DISK_SYNC) > outcome) {
       outcome = rules_look_up(own, DISK_SYNC);
       *path = own;
     }
@@ -80,7 +80,7 @@ static long fail(struct thread *t)
   struct volume_sync *s = &t->sync.request;
   if (!is_of_disk(s))
     volume_fail_sync(&tree_volume, s, s->file);
-  for (struct content *c = is_of_disk(s) ? tree_contents() : NULL; c != NULL; c = c->next)
+  for (struct content *c = is_of_disk(s) ? tree_contents() : nullptr; c != nullptr; c = c->next)
     if (volume_must_write(&tree_volume, s, &c->file) &&
         rules_look_up(rules_path_of(c), DISK_SYNC) == DISK_FAILS)
       volume_fail_sync(&tree_volume, s, &c->file);
@@ -93,9 +93,10 @@ static long begin(struct thread *t, int fd, struct content *own, struct volume_s
 {
   const char *path;
   notes_add(TURN_NOTE_SYNC, "");
-  if (own != NULL)
+  if (own != nullptr)
     mapped_compare_touched(t, own);
-  for (struct content *c = is_of_disk(&request) ? tree_contents() : NULL; c != NULL; c = c->next)
+  for (struct content *c = is_of_disk(&request) ? tree_contents() : nullptr; c != nullptr;
+       c = c->next)
     mapped_compare_touched(t, c);
   volume_begin_sync(&tree_volume, &request);
   t->sync = (struct disk_wait){.is_waiting = 1, .fd = fd, .content = own, .request = request};
@@ -110,7 +111,7 @@ static long begin(struct thread *t, int fd, struct content *own, struct volume_s
 
 static long begin_disk(struct thread *t, int fd, enum volume_scope scope)
 {
-  return begin(t, fd, NULL, (struct volume_sync){.scope = scope, .end = INT64_MAX});
+  return begin(t, fd, nullptr, (struct volume_sync){.scope = scope, .end = INT64_MAX});
 }
 
 long syncs_begin_range(struct thread *t, int fd, struct content *own, struct volume_sync range)
@@ -125,11 +126,11 @@ long syncs_begin(struct thread *t, const struct descriptor *d, int is_data_only)
   if (!S_ISREG(d->file.st_mode) && !S_ISDIR(d->file.st_mode))
     return -EINVAL;
   struct content *own = tree_content_of(&d->file);
-  if (S_ISDIR(own != NULL ? own->mode : d->file.st_mode))
+  if (S_ISDIR(own != nullptr ? own->mode : d->file.st_mode))
     return begin(t, d->fd, own, (struct volume_sync){.scope = VOLUME_FOLDER});
   return begin(t, d->fd, own,
                (struct volume_sync){.scope = is_data_only ? VOLUME_DATA : VOLUME_FILE,
-                                    .file = own != NULL ? &own->file : &unchanged,
+                                    .file = own != nullptr ? &own->file : &unchanged,
                                     .end = INT64_MAX});
 }
 
@@ -160,7 +161,7 @@ static int find_mapped(const struct mapping *m, void *ctx)
 {
   struct search *s = ctx;
   struct content *own = tree_content_of(&(struct stat){.st_dev = m->device, .st_ino = m->inode});
-  if (own != NULL && m->is_shared && m->start < s->end && m->end > s->start) {
+  if (own != nullptr && m->is_shared && m->start < s->end && m->end > s->start) {
     const off_t first = (off_t)m->offset + (s->start > m->start ? s->start - m->start : 0);
     const off_t last = (off_t)m->offset + (s->end < m->end ? s->end : m->end) - m->start;
     s->first = first < s->first ? first : s->first;

@@ -51,8 +51,8 @@ static int add_view(const struct mapping *m, void *ctx)
  * there are too many mappings. */
 static uint64_t find_views(struct views *v)
 {
-  struct sysinfo machine = {0};
-  for (const struct process *p = node.processes; p != NULL; p = p->next) {
+  struct sysinfo machine = {};
+  for (const struct process *p = node.processes; p != nullptr; p = p->next) {
     v->pid = p->pid;
     if (!p->has_ended && tracee_visit_mappings(p, add_view, v) != 0)
       return 0;

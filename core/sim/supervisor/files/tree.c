@@ -57,7 +57,7 @@ void tree_close_unnamed(struct content *c)
 
 static void release(struct content *c)
 {
-  if (c == NULL)
+  if (c == nullptr)
     return;
   c->links--;
   tree_close_unnamed(c);
@@ -65,7 +65,7 @@ static void release(struct content *c)
 
 void tree_sweep(void)
 {
-  for (struct content **at = &contents, *c; (c = *at) != NULL;) {
+  for (struct content **at = &contents, *c; (c = *at) != nullptr;) {
     tree_close_unnamed(c);
     if (c->fd >= 0) {
       at = &c->next;
@@ -81,7 +81,7 @@ void tree_sweep(void)
 void tree_reset(void)
 {
   volume_reset(&tree_volume);
-  while (entries != NULL) {
+  while (entries != nullptr) {
     struct entry *e = entries;
     entries = e->next;
     release(e->content);
@@ -105,13 +105,13 @@ struct content *tree_contents(void)
 
 const struct entry *tree_find(const char *path)
 {
-  const struct entry *e = entries != NULL ? map_get(&by_path, key_of(path)) : NULL;
-  return e != NULL && !e->is_void ? e : NULL;
+  const struct entry *e = entries != nullptr ? map_get(&by_path, key_of(path)) : nullptr;
+  return e != nullptr && !e->is_void ? e : nullptr;
 }
 
 struct content *tree_content_of(const struct stat *file)
 {
-  return file->st_dev == device ? map_get(&by_inode, file->st_ino) : NULL;
+  return file->st_dev == device ? map_get(&by_inode, file->st_ino) : nullptr;
 }
 
 dev_t tree_device(void)
@@ -121,32 +121,32 @@ dev_t tree_device(void)
 
 struct content *tree_copy_of(const struct stat *real)
 {
-  for (struct content *c = contents; c != NULL; c = c->next)
+  for (struct content *c = contents; c != nullptr; c = c->next)
     if (c->links > 0 && c->original_inode == real->st_ino && c->original_device == real->st_dev)
       return c;
-  return NULL;
+  return nullptr;
 }
 
 const char *tree_path_of(const struct content *c)
 {
-  for (const struct entry *e = entries; e != NULL && c->links > 0; e = e->next)
+  for (const struct entry *e = entries; e != nullptr && c->links > 0; e = e->next)
     if (e->content == c)
       return e->path;
-  return NULL;
+  return nullptr;
 }
 
 static void touch_folder_of(const char *path)
 {
   const char *slash = strrchr(path, '/');
   const struct entry *e =
-    slash != NULL ? map_get(&by_path, hash_bytes(path, (size_t)(slash - path), 0)) : NULL;
-  if (e != NULL && e->content != NULL)
+    slash != nullptr ? map_get(&by_path, hash_bytes(path, (size_t)(slash - path), 0)) : nullptr;
+  if (e != nullptr && e->content != nullptr)
     tree_touch(e->content);
 }
 
 static void set_content(struct entry *e, struct content *c)
 {
-  if (c != NULL)
+  if (c != nullptr)
     c->links++;
   release(e->content);
   e->content = c;
@@ -159,7 +159,7 @@ void tree_end_renaming(struct volume_name *n, int is_durable)
     set_content(r->entry, r->before);
     r->entry->is_void = r->was_void;
   }
-  if (r->before != NULL) {
+  if (r->before != nullptr) {
     r->before->holds--;
     tree_close_unnamed(r->before);
   }
@@ -171,7 +171,7 @@ static void remember(struct entry *e, struct content *c)
   static uint64_t last_call;
   struct renaming *r = node_need(malloc(sizeof *r));
   *r = (struct renaming){.entry = e, .before = e->content, .was_void = e->is_void};
-  if (e->content != NULL)
+  if (e->content != nullptr)
     e->content->holds++;
   volume_rename(&tree_volume, &r->name, (struct volume_file *)e->content, (struct volume_file *)c,
                 node.tries == last_call);
@@ -181,7 +181,7 @@ static void remember(struct entry *e, struct content *c)
 static struct entry *entry_at(const char *path)
 {
   struct entry *e = map_get(&by_path, key_of(path));
-  if (e != NULL)
+  if (e != nullptr)
     return e;
   e = node_need(calloc(1, sizeof *e));
   e->next = entries;
@@ -211,7 +211,7 @@ struct content *tree_make(mode_t mode)
   struct stat file;
   const int fd = memfd_create("hearsay-file", MFD_CLOEXEC);
   if (fd < 0 || fstat(fd, &file) != 0)
-    return NULL;
+    return nullptr;
   struct content *c = node_need(malloc(sizeof *c));
   *c = (struct content){
     .next = contents, .fd = fd, .mode = mode, .inode = ++made, .real_inode = file.st_ino};
@@ -227,12 +227,12 @@ struct content *tree_make(mode_t mode)
 const char *tree_below(const char *path, const char *folder)
 {
   const size_t length = strlen(folder);
-  return strncmp(path, folder, length) == 0 && path[length] == '/' ? path + length + 1 : NULL;
+  return strncmp(path, folder, length) == 0 && path[length] == '/' ? path + length + 1 : nullptr;
 }
 
 int tree_is_within(const char *path, const char *folder)
 {
-  return strcmp(path, folder) == 0 || tree_below(path, folder) != NULL;
+  return strcmp(path, folder) == 0 || tree_below(path, folder) != nullptr;
 }
 
 int tree_is_in_memory(const char *path)
@@ -244,11 +244,11 @@ int tree_is_in_memory(const char *path)
 void tree_move(const char *from, const char *to)
 {
   char path[2 * PATH_MAX];
-  for (const struct entry *e = entries; e != NULL; e = e->next)
-    if (e->content != NULL && tree_is_within(e->path, from)) {
+  for (const struct entry *e = entries; e != nullptr; e = e->next)
+    if (e->content != nullptr && tree_is_within(e->path, from)) {
       (void)snprintf(path, sizeof path, "%s%s", to, e->path + strlen(from));
       tree_put(path, e->content);
-      tree_put(e->path, NULL);
+      tree_put(e->path, nullptr);
     }
 }
 

@@ -110,7 +110,7 @@ static const struct bound *find(const struct address *a, ino_t inode)
     if (b->inode == inode && (inode != 0 || (b->address.length == a->length &&
                                              memcmp(&b->address.name, &a->name, a->length) == 0)))
       return b;
-  return NULL;
+  return nullptr;
 }
 
 static struct sockaddr_un real_name(const struct bound *b)
@@ -123,12 +123,12 @@ static struct sockaddr_un real_name(const struct bound *b)
 /* Translates an address that the kernel reports back to the address that the program gave. */
 static struct slice translate(struct slice real)
 {
-  struct address a = {0};
+  struct address a = {};
   memcpy(&a.name, real.data, real.length < sizeof a.name ? real.length : sizeof a.name);
   const char *path = a.name.sun_path;
   if (a.name.sun_family != AF_UNIX || strncmp(path, HANDLES_FOLDERS, strlen(HANDLES_FOLDERS)) != 0)
     return real;
-  const struct bound *b = &bound[strtoul(strrchr(path, '/') + 1, NULL, 10) % MAX_BOUND];
+  const struct bound *b = &bound[strtoul(strrchr(path, '/') + 1, nullptr, 10) % MAX_BOUND];
   return (struct slice){(const char *)&b->address, b->address.length};
 }
 
@@ -147,7 +147,7 @@ static int is_open(const struct bound *b)
 long unix_bind(const struct thread *t, const struct descriptor *d, struct region address)
 {
   struct address a;
-  struct place p = {.own = NULL};
+  struct place p = {.own = nullptr};
   int error = check_local(d, "bind");
   if (error == 0)
     error = read_address(t, address, &a);
@@ -157,7 +157,7 @@ long unix_bind(const struct thread *t, const struct descriptor *d, struct region
     return error;
   if (a.length == NAME_AT) /* Linux chooses a name of five digits */
     a.length += 1 + (socklen_t)snprintf(a.name.sun_path + 1, 9, "%05x", used);
-  if (is_abstract(&a) ? find(&a, 0) != NULL && is_open(find(&a, 0)) : p.mode != 0)
+  if (is_abstract(&a) ? find(&a, 0) != nullptr && is_open(find(&a, 0)) : p.mode != 0)
     return -EADDRINUSE;
   if (used == MAX_BOUND)
     node_fail(ENDING_ENGINE, "has more than %d Unix sockets with a name", MAX_BOUND);
@@ -165,7 +165,7 @@ long unix_bind(const struct thread *t, const struct descriptor *d, struct region
   if (handle < 0)
     return handle;
   error = is_abstract(&a) ? 0 : place_create(t, &p, S_IFSOCK | (0777 & ~t->process->umask));
-  bound[used++] = (struct bound){a, p.own != NULL ? p.own->inode : 0, handle};
+  bound[used++] = (struct bound){a, p.own != nullptr ? p.own->inode : 0, handle};
   return error;
 }
 
@@ -175,7 +175,7 @@ static int is_optional(const struct address *a)
 {
   static const char *const services[] = {"/run/nscd/", "/run/systemd/", "/run/uuidd/", "/dev/log"};
   for (size_t i = 0; i < COUNT(services); i++)
-    if (strstr(a->name.sun_path, services[i]) != NULL)
+    if (strstr(a->name.sun_path, services[i]) != nullptr)
       return 1;
   return 0;
 }
@@ -188,12 +188,12 @@ static int look_up(const struct thread *t, const struct address *a, const struct
     return -EINVAL;
   if (is_abstract(a)) {
     *b = find(a, 0);
-    return *b != NULL ? 0 : -ECONNREFUSED;
+    return *b != nullptr ? 0 : -ECONNREFUSED;
   }
   const int error = place_resolve(t, AT_FDCWD, a->name.sun_path, 0, &p);
-  if (error == 0 && p.own != NULL) {
+  if (error == 0 && p.own != nullptr) {
     *b = find(a, p.own->inode);
-    return *b != NULL ? 0 : -ECONNREFUSED;
+    return *b != nullptr ? 0 : -ECONNREFUSED;
   }
   if (is_optional(a) || (node.is_server && (error != 0 || p.mode == 0)))
     return -ENOENT;
@@ -212,11 +212,11 @@ static int has_name(int copy)
 static int resolve(const struct thread *t, struct region given, struct sockaddr_un *real)
 {
   struct address a;
-  const struct bound *b = NULL;
+  const struct bound *b = nullptr;
   int error = read_address(t, given, &a);
   if (error == 0)
     error = look_up(t, &a, &b);
-  if (b != NULL)
+  if (b != nullptr)
     *real = real_name(b);
   return error;
 }
@@ -265,7 +265,7 @@ long unix_accept(struct thread *t, const struct descriptor *d, struct region pee
 long unix_name(const struct thread *t, const struct descriptor *d, int of_peer,
                struct region address)
 {
-  struct sockaddr_storage real = {0};
+  struct sockaddr_storage real = {};
   socklen_t length = sizeof real;
   if (syscall(of_peer ? SYS_getpeername : SYS_getsockname, d->copy, &real, &length) != 0 ||
       real.ss_family != AF_UNIX)
@@ -286,7 +286,8 @@ static struct ucred virtual_credentials(struct ucred real)
 static struct ucred real_credentials(struct ucred seen)
 {
   const struct process *p = node_process(seen.pid);
-  return (struct ucred){p != NULL ? p->pid : INT_MAX, seen.uid == node_user() ? getuid() : seen.uid,
+  return (struct ucred){p != nullptr ? p->pid : INT_MAX,
+                        seen.uid == node_user() ? getuid() : seen.uid,
                         seen.gid == node_group() ? getgid() : seen.gid};
 }
 
@@ -322,7 +323,7 @@ long unix_peer_credentials(const struct thread *t, const struct descriptor *d, s
 static long send_to_address(struct thread *t, const struct transfer *x, const struct descriptor *d,
                             struct slice control)
 {
-  struct sockaddr_un name = {0};
+  struct sockaddr_un name = {};
   const int error = resolve(t, x->address, &name);
   if (error != 0)
     return error;

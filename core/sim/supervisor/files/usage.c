@@ -27,7 +27,7 @@ void usage_restart(void)
  * it starts. */
 void usage_note(enum turn_note kind, const char *path)
 {
-  if (kind == TURN_NOTE_WROTE && map_get(&reread, key_of(path)) != NULL)
+  if (kind == TURN_NOTE_WROTE && map_get(&reread, key_of(path)) != nullptr)
     notes_add_once(TURN_NOTE_READ_BACK, path);
   if (kind != TURN_NOTE_SOUGHT || node.has_read_input)
     notes_add_once(kind, path);
@@ -36,10 +36,10 @@ void usage_note(enum turn_note kind, const char *path)
 /* Finding the path is slow, so only the first write of each start looks it up. */
 void usage_note_write(struct content *c)
 {
-  const char *path = c->written_in == start ? NULL : tree_path_of(c);
-  if (path != NULL) {
+  const char *path = c->written_in == start ? nullptr : tree_path_of(c);
+  if (path != nullptr) {
     const char *extension = strrchr(path, '.');
-    c->is_log = extension != NULL && strcmp(extension, ".log") == 0;
+    c->is_log = extension != nullptr && strcmp(extension, ".log") == 0;
     usage_note(TURN_NOTE_WROTE, path);
   }
   c->written_in = start;
@@ -54,7 +54,7 @@ void usage_note_emptied(struct content *c)
 
 static void note_if_read_back(const struct content *c, const char *path)
 {
-  if (path == NULL || c->kept_since == 0 || c->kept_since == start)
+  if (path == nullptr || c->kept_since == 0 || c->kept_since == start)
     return;
   if (c->is_changed_by_input)
     usage_note(TURN_NOTE_READ_BACK, path);
@@ -75,8 +75,8 @@ void usage_note_open(struct content *c, int flags)
 
 void usage_note_read(struct content *c)
 {
-  const char *path = c->read_in == start ? NULL : tree_path_of(c);
-  if (path != NULL)
+  const char *path = c->read_in == start ? nullptr : tree_path_of(c);
+  if (path != nullptr)
     usage_note(TURN_NOTE_SOUGHT, path);
   note_if_read_back(c, path);
   c->read_in = start;

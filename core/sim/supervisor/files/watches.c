@@ -40,7 +40,7 @@ static struct map by_real_id; /* the contents that `closes` watches, by watch id
 static void enqueue(struct watcher *w, int id, uint32_t mask, uint32_t cookie, const char *name)
 {
   enum { HEAD = sizeof(struct inotify_event) };
-  char event[HEAD + NAME_MAX + 1] = {0};
+  char event[HEAD + NAME_MAX + 1] = {};
   const size_t length = strlen(name), padded = length > 0 ? (length / HEAD + 1) * HEAD : 0;
   struct inotify_event head = {.wd = id, .mask = mask, .cookie = cookie, .len = (uint32_t)padded};
   if (w->events.length >= MAX_QUEUED_BYTES)
@@ -75,8 +75,8 @@ void watches_consume(struct watcher *w, size_t count, int copy)
 /* Frees the watches that have ended, and all watches of `w` if it is not NULL. */
 static void sweep_watches(const struct watcher *w)
 {
-  for (struct watch **at = &watches, *v; (v = *at) != NULL;)
-    if (v->watcher != NULL && v->watcher != w) {
+  for (struct watch **at = &watches, *v; (v = *at) != nullptr;)
+    if (v->watcher != nullptr && v->watcher != w) {
       at = &v->next;
     } else {
       *at = v->next;
@@ -97,7 +97,7 @@ static void release(struct watcher **at)
 
 void watches_reset(void)
 {
-  while (watchers != NULL)
+  while (watchers != nullptr)
     release(&watchers);
   if (closes >= 0)
     (void)close(closes);
@@ -108,7 +108,7 @@ void watches_reset(void)
 
 void watches_open(int pipe)
 {
-  for (struct watcher **at = &watchers; *at != NULL;)
+  for (struct watcher **at = &watchers; *at != nullptr;)
     if (poll(&(struct pollfd){.fd = (*at)->pipe}, 1, 0) > 0) /* the program has closed it */
       release(at);
     else
@@ -122,10 +122,10 @@ void watches_open(int pipe)
 
 struct watcher *watches_find(const struct stat *file)
 {
-  for (struct watcher *w = watchers; w != NULL; w = w->next)
+  for (struct watcher *w = watchers; w != nullptr; w = w->next)
     if (w->file.st_ino == file->st_ino && w->file.st_dev == file->st_dev)
       return w;
-  return NULL;
+  return nullptr;
 }
 
 static void watch_closes_of(struct content *c)
@@ -141,7 +141,7 @@ static void watch_closes_of(struct content *c)
 static void begin_to_watch_closes(void)
 {
   closes = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
-  for (struct content *c = tree_contents(); c != NULL; c = c->next)
+  for (struct content *c = tree_contents(); c != nullptr; c = c->next)
     if (c->links > 0)
       watch_closes_of(c);
 }
@@ -150,8 +150,8 @@ int watches_add(struct watcher *w, const char *path, uint32_t mask)
 {
   if (mask & IN_CLOSE && closes < 0)
     begin_to_watch_closes();
-  sweep_watches(NULL);
-  for (struct watch *v = watches; v != NULL; v = v->next)
+  sweep_watches(nullptr);
+  for (struct watch *v = watches; v != nullptr; v = v->next)
     if (v->watcher == w && strcmp(v->path, path) == 0) {
       if (mask & IN_MASK_CREATE)
         return -EEXIST;
@@ -166,14 +166,14 @@ int watches_add(struct watcher *w, const char *path, uint32_t mask)
 
 static void end(struct watch *v)
 {
-  if (v->watcher != NULL)
+  if (v->watcher != nullptr)
     enqueue(v->watcher, v->id, IN_IGNORED, 0, "");
-  v->watcher = NULL;
+  v->watcher = nullptr;
 }
 
 int watches_remove(struct watcher *w, int id)
 {
-  for (struct watch *v = watches; v != NULL; v = v->next)
+  for (struct watch *v = watches; v != nullptr; v = v->next)
     if (v->watcher == w && v->id == id) {
       end(v);
       return 0;
@@ -185,7 +185,7 @@ int watches_remove(struct watcher *w, int id)
 
 static void notify(struct watch *v, uint32_t event, mode_t mode, uint32_t cookie, const char *name)
 {
-  if (v->watcher == NULL || !(v->mask & event))
+  if (v->watcher == nullptr || !(v->mask & event))
     return;
   enqueue(v->watcher, v->id, S_ISDIR(mode) ? event | IN_ISDIR : event, cookie, name);
   if (v->mask & IN_ONESHOT)
@@ -194,16 +194,16 @@ static void notify(struct watch *v, uint32_t event, mode_t mode, uint32_t cookie
 
 static void notify_folder(const char *path, mode_t mode, uint32_t event, uint32_t cookie)
 {
-  for (struct watch *v = watches; v != NULL; v = v->next) {
+  for (struct watch *v = watches; v != nullptr; v = v->next) {
     const char *name = tree_below(path, v->path);
-    if (name != NULL && strchr(name, '/') == NULL)
+    if (name != nullptr && strchr(name, '/') == nullptr)
       notify(v, event, mode, cookie, name);
   }
 }
 
 static void notify_file(const char *path, mode_t mode, uint32_t event)
 {
-  for (struct watch *v = watches; v != NULL; v = v->next)
+  for (struct watch *v = watches; v != nullptr; v = v->next)
     if (strcmp(v->path, path) == 0) {
       notify(v, event, mode, 0, "");
       if (event == IN_DELETE_SELF)
@@ -219,15 +219,15 @@ void watches_note(const char *path, mode_t mode, uint32_t event)
 
 void watches_note_content(const struct content *c, uint32_t event)
 {
-  const char *path = watches != NULL ? tree_path_of(c) : NULL;
-  if (path != NULL)
+  const char *path = watches != nullptr ? tree_path_of(c) : nullptr;
+  if (path != nullptr)
     watches_note(path, c->mode, event);
 }
 
 void watches_note_open(const char *path, mode_t mode, struct content *own)
 {
   watches_note(path, mode, IN_OPEN);
-  if (closes >= 0 && own != NULL && own->links > 0)
+  if (closes >= 0 && own != nullptr && own->links > 0)
     watch_closes_of(own);
 }
 
@@ -235,7 +235,7 @@ void watches_collect_closes(void)
 {
   for (struct inotify_event e; closes >= 0 && read(closes, &e, sizeof e) > 0;) {
     const struct content *c = map_get(&by_real_id, (uint64_t)e.wd);
-    if (c != NULL && e.mask & IN_CLOSE)
+    if (c != nullptr && e.mask & IN_CLOSE)
       watches_note_content(c, e.mask & IN_CLOSE);
   }
 }
@@ -277,7 +277,7 @@ void watches_note_move(const char *from, const char *to, mode_t mode, mode_t exc
     notify_move(to, from, exchanged_mode);
   else
     notify_end(to, mode);
-  for (struct watch *v = watches; v != NULL; v = v->next)
+  for (struct watch *v = watches; v != nullptr; v = v->next)
     if (tree_is_within(v->path, from))
       follow_move(v, from, to);
     else if (tree_is_within(v->path, to))

@@ -72,7 +72,7 @@ static long transmit(struct thread *t)
 #define ABSENT(call) TRACED(call, .handler = decline)
 #define WARN(call) TRACED(call, .handler = warn, .error = ENOSYS)
 #define FOR_SERVERS(call, function) ROW(call, .handler = (function))
-#define MAY_BLOCK(call) ROW(call, .handler = NULL)
+#define MAY_BLOCK(call) ROW(call, .handler = nullptr)
 
 static const struct call calls[NODE_CALLS] = {
   STOP(futex, call_futex, RUNTIME),
@@ -351,7 +351,7 @@ long call_try(struct thread *t)
   if (handler != call_sleep && handler != call_clock && handler != call_machine &&
       handler != call_kill && handler != call_id)
     t->short_sleeps = 0;
-  if (handler != NULL)
+  if (handler != nullptr)
     return handler(t);
   /* The program's own filter caused the stop. */
   return t->number >= FIRST_NEW_CALL ? decline(t) : -ENOSYS;
@@ -366,7 +366,7 @@ const char *call_name(long number)
 {
   static char text[32];
   const char *name = find(processor_successor(number))->name;
-  if (name != NULL)
+  if (name != nullptr)
     return name;
   (void)snprintf(text, sizeof text, "number %ld", number);
   return text;
@@ -423,7 +423,7 @@ static void emit_condition(const struct condition *c, uint32_t action)
 static int stops_servers(const struct call *call)
 {
   return call->handler == call_close || call->handler == call_getsockopt ||
-         (call->handler != NULL && call->action == 0);
+         (call->handler != nullptr && call->action == 0);
 }
 
 static void emit_call(unsigned number)

@@ -36,13 +36,14 @@ static const char *const reasons[] = {
 static enum need try_as_program(void)
 {
   system_end_with_parent();
-  if (ptrace(PTRACE_TRACEME, 0, NULL, NULL) != 0)
+  if (ptrace(PTRACE_TRACEME, 0, nullptr, nullptr) != 0)
     return PTRACE;
   if (personality(ADDR_NO_RANDOMIZE) < 0)
     return PERSONALITY;
   const int fd = memfd_create("hearsay", 0);
   // NOLINTNEXTLINE(clang-analyzer-security.MmapWriteExec): a program's shared pages are mapped so
-  if (fd < 0 || mmap(NULL, 1, PROT_READ | PROT_WRITE | PROT_EXEC, MAP_SHARED, fd, 0) == MAP_FAILED)
+  if (fd < 0 ||
+      mmap(nullptr, 1, PROT_READ | PROT_WRITE | PROT_EXEC, MAP_SHARED, fd, 0) == MAP_FAILED)
     return MEMFD;
   if (processor_trap_instructions() != 0)
     return COUNTER;
@@ -62,9 +63,9 @@ static enum need try_as_supervisor(pid_t pid)
   (void)snprintf(text, sizeof text, "/proc/%d/fd/%d", (int)pid, STDOUT_FILENO);
   if (access(text, F_OK) != 0)
     return PROC;
-  if (ptrace(PTRACE_SETOPTIONS, pid, NULL, (long)PTRACE_O_TRACESECCOMP) != 0)
+  if (ptrace(PTRACE_SETOPTIONS, pid, nullptr, (long)PTRACE_O_TRACESECCOMP) != 0)
     return SECCOMP;
-  return ptrace(PTRACE_CONT, pid, NULL, NULL) != 0 ? PTRACE : ALL_THERE;
+  return ptrace(PTRACE_CONT, pid, nullptr, nullptr) != 0 ? PTRACE : ALL_THERE;
 }
 
 /* The filter stops the child once more, as it exits. */
@@ -72,7 +73,7 @@ static pid_t wait_for_end(pid_t pid, int *status)
 {
   pid_t result;
   while ((result = waitpid(pid, status, 0)) == pid && *status >> 16 == PTRACE_EVENT_SECCOMP)
-    (void)ptrace(PTRACE_CONT, pid, NULL, NULL);
+    (void)ptrace(PTRACE_CONT, pid, nullptr, nullptr);
   return result;
 }
 
@@ -122,7 +123,7 @@ static void make_socket_calls(struct probe *probe)
 {
   system_end_with_parent();
   node.is_server = 1;
-  if (ptrace(PTRACE_TRACEME, 0, NULL, NULL) != 0 || raise(SIGSTOP) != 0 ||
+  if (ptrace(PTRACE_TRACEME, 0, nullptr, nullptr) != 0 || raise(SIGSTOP) != 0 ||
       calls_install_filter() != 0)
     return;
   for (size_t i = 0; i < COUNT(socket_calls) && probe->missed == 0; i++) {
@@ -141,8 +142,8 @@ static void count_stops(pid_t pid, struct probe *probe)
     if (status >> 16 == PTRACE_EVENT_SECCOMP)
       probe->stops++;
     else
-      (void)ptrace(PTRACE_SETOPTIONS, pid, NULL, (long)PTRACE_O_TRACESECCOMP);
-    (void)ptrace(PTRACE_CONT, pid, NULL, NULL);
+      (void)ptrace(PTRACE_SETOPTIONS, pid, nullptr, (long)PTRACE_O_TRACESECCOMP);
+    (void)ptrace(PTRACE_CONT, pid, nullptr, nullptr);
   }
 }
 
@@ -150,7 +151,7 @@ static void count_stops(pid_t pid, struct probe *probe)
 int check_servers(void)
 {
   struct probe *probe =
-    mmap(NULL, sizeof *probe, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    mmap(nullptr, sizeof *probe, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
   if (probe == MAP_FAILED)
     return 0;
   const pid_t pid = fork();

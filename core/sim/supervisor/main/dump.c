@@ -55,7 +55,7 @@ static int copy_file(const char *path, mode_t mode, int from)
  * symbolic link of the node, since links are dumped last. */
 static void make_parents(char *path, size_t start)
 {
-  for (char *slash = path + start; (slash = strchr(slash + 1, '/')) != NULL; *slash = '/') {
+  for (char *slash = path + start; (slash = strchr(slash + 1, '/')) != nullptr; *slash = '/') {
     *slash = '\0';
     (void)mkdir(path, 0755);
   }
@@ -67,9 +67,9 @@ static int has_own_file(const char *path)
   size_t length = strlen(path);
   while (length > 1 && path[length - 1] == '/')
     length--;
-  for (const struct entry *e = tree_entries(); e != NULL; e = e->next)
+  for (const struct entry *e = tree_entries(); e != nullptr; e = e->next)
     if (strncmp(e->path, path, length) == 0 &&
-        (e->path[length] == '\0' || (e->path[length] == '/' && e->content != NULL)))
+        (e->path[length] == '\0' || (e->path[length] == '/' && e->content != nullptr)))
       return 1;
   return 0;
 }
@@ -78,12 +78,12 @@ static int has_own_file(const char *path)
  * to that file's copy. */
 static int copy_link(const char *path, const struct entry *e)
 {
-  char target[PATH_MAX] = {0};
-  struct bytes text = {0};
+  char target[PATH_MAX] = {};
+  struct bytes text = {};
   if (pread(e->content->fd, target, sizeof target - 1, 0) < 0)
     return -1;
   const int is_own = target[0] == '/' && has_own_file(target);
-  for (const char *slash = e->path; is_own && (slash = strchr(slash + 1, '/')) != NULL;)
+  for (const char *slash = e->path; is_own && (slash = strchr(slash + 1, '/')) != nullptr;)
     memcpy(node_extend(&text, 3), "../", 3);
   const size_t size = strlen(target + is_own) + 1;
   memcpy(node_extend(&text, size), target + is_own, size);
@@ -105,8 +105,8 @@ static void dump_files(const char *folder)
 {
   char path[PATH_BYTES];
   for (int for_links = 0; for_links <= 1; for_links++)
-    for (const struct entry *e = tree_entries(); e != NULL; e = e->next) {
-      if (e->content == NULL || (for_links && !S_ISLNK(e->content->mode)))
+    for (const struct entry *e = tree_entries(); e != nullptr; e = e->next) {
+      if (e->content == nullptr || (for_links && !S_ISLNK(e->content->mode)))
         continue;
       (void)snprintf(path, sizeof path, "%s/files%s", folder, e->path);
       if (!for_links)
@@ -135,7 +135,7 @@ static void dump_process(const char *folder, const struct thread *t)
   (void)snprintf(name, sizeof name, "%.20s.%d.core", command, t->process->id);
   (void)snprintf(path, sizeof path, "%s/%s", folder, name);
   struct core_file core = {.fd = create(path, 0600)};
-  if (core.fd >= 0 && core_file_write(&core, t, NULL) == 0)
+  if (core.fd >= 0 && core_file_write(&core, t, nullptr) == 0)
     note_core(name, &core);
   else
     note_failure(path);
@@ -164,7 +164,7 @@ static void dump_crash(const char *folder, const struct core_file *crash)
 void dump_node(const char *folder)
 {
   dump_files(folder);
-  if (core_file_of_crash() != NULL)
+  if (core_file_of_crash() != nullptr)
     dump_crash(folder, core_file_of_crash());
   for (int i = 0; i < node.thread_count; i++)
     if (is_first_of_process(i))

@@ -46,10 +46,10 @@ static void settle_environment(void)
 {
   size_t count = 0;
   (void)setenv(STATEMENT_VARIABLE, "1", 0);
-  for (char **variable = environ; *variable != NULL; variable++)
+  for (char **variable = environ; *variable != nullptr; variable++)
     if (!is_fleeting(*variable))
       environ[count++] = *variable;
-  environ[count] = NULL;
+  environ[count] = nullptr;
   qsort(environ, count, sizeof *environ, compare_strings);
 }
 
@@ -76,14 +76,14 @@ static void set_limit(int resource, rlim_t value)
   for (int number = 1; number < NSIG; number++)
     (void)signal(number, SIG_DFL);
   (void)sigemptyset(&none);
-  (void)sigprocmask(SIG_SETMASK, &none, NULL);
+  (void)sigprocmask(SIG_SETMASK, &none, nullptr);
   set_limit(RLIMIT_CORE, 0); /* a core dump would be a real file */
   set_limit(RLIMIT_STACK, 8 << 20);
   set_limit(RLIMIT_NOFILE, 1024);
   set_limit(RLIMIT_FSIZE, RLIM_INFINITY);
   environ = environment;
   settle_environment();
-  if (personality(ADDR_NO_RANDOMIZE) < 0 || ptrace(PTRACE_TRACEME, 0, NULL, NULL) != 0)
+  if (personality(ADDR_NO_RANDOMIZE) < 0 || ptrace(PTRACE_TRACEME, 0, nullptr, nullptr) != 0)
     _exit(126);
   (void)raise(SIGSTOP);
   if (calls_install_filter() != 0)
@@ -133,7 +133,7 @@ static struct process *launch(char **words, char **environment, const int stream
   if (!WIFSTOPPED(status))
     node_fail(ENDING_ENGINE, "could not be traced: this system forbids ptrace or personality");
   struct process *p = threads_add_root(pid);
-  if (ptrace(PTRACE_SETOPTIONS, pid, NULL, (long)OPTIONS) != 0)
+  if (ptrace(PTRACE_SETOPTIONS, pid, nullptr, (long)OPTIONS) != 0)
     node_fail(ENDING_ENGINE, "could not be traced: %s", strerror(errno));
   watchdog_start(call_name);
   return p;
@@ -155,7 +155,7 @@ struct process *launch_command(const struct launch *how, int command)
   const int streams[3] = {server_streams[0], server_streams[how->has_stdout ? 1 : 2],
                           server_streams[2]};
   struct process *p =
-    launch((char *[]){shell, flag, how->commands[command], NULL}, how->environment, streams);
+    launch((char *[]){shell, flag, how->commands[command], nullptr}, how->environment, streams);
   char *copy = node_need(strdup(how->folder));
   free(p->folder);
   p->folder = copy;
@@ -169,6 +169,6 @@ void launch_server(const struct launch *how)
     close_streams(server_streams);
   server_streams[2] = 0;
   make_streams(server_streams);
-  for (int command = 0; how->commands[command] != NULL; command++)
+  for (int command = 0; how->commands[command] != nullptr; command++)
     (void)launch_command(how, command);
 }

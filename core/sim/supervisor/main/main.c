@@ -60,7 +60,7 @@ static void prepare_end(void)
   (void)signal(SIGTERM, SIG_DFL);
   (void)sigemptyset(&term);
   (void)sigaddset(&term, SIGTERM);
-  (void)sigprocmask(SIG_UNBLOCK, &term, NULL);
+  (void)sigprocmask(SIG_UNBLOCK, &term, nullptr);
 }
 
 static void end_supervisors(void)
@@ -69,7 +69,7 @@ static void end_supervisors(void)
   (void)signal(SIGTERM, SIG_IGN);
   (void)prctl(PR_SET_CHILD_SUBREAPER, 1); /* for the programs of supervisors that end */
   (void)kill(-getpid(), SIGTERM);
-  while (wait(NULL) > 0 || errno == EINTR) {
+  while (wait(nullptr) > 0 || errno == EINTR) {
   }
 }
 
@@ -81,7 +81,7 @@ static int run_engine(char **words, const char *profile)
   if (strcmp(words[0], "--server") == 0 && check_servers() != 0)
     return 1;
   prepare_end();
-  (void)sigaction(SIGCHLD, &action, NULL);
+  (void)sigaction(SIGCHLD, &action, nullptr);
   while (scanf("%199s %199s", from, to) == 2) {
     const pid_t pid = fork();
     if (pid < 0) {
@@ -102,7 +102,7 @@ int main(int count, char **words)
   if (count == 2 && strcmp(words[1], "--check") == 0)
     return check_system();
   if (count > 2 && strcmp(words[1], "--") == 0)
-    return run_engine(words + 2, NULL);
+    return run_engine(words + 2, nullptr);
   if (count > 4 && strcmp(words[1], "--profile") == 0 && strcmp(words[3], "--") == 0)
     return run_engine(words + 4, words[2]);
   (void)fputs("The simulator starts this program: see --virtual-time.\n", stderr);

@@ -17,7 +17,7 @@ static void add_string(struct strings *l, struct slice text)
   l->items[l->count] = node_need(calloc(1, text.length + 1));
   memcpy(l->items[l->count], text.data, text.length);
   l->lengths[l->count++] = text.length;
-  l->items[l->count] = NULL;
+  l->items[l->count] = nullptr;
 }
 
 static void read_string(struct order *o, struct json_reader *r, enum order_field field)
@@ -42,7 +42,7 @@ static void read_field(struct order *o, struct json_reader *r, struct slice key)
   else if (json_peek(r) != JSON_ARRAY)
     read_string(o, r, field);
   else if (json_enter(r) == 0)
-    while (r->error == NULL && json_next(r, ']') == 1)
+    while (r->error == nullptr && json_next(r, ']') == 1)
       read_string(o, r, field);
 }
 
@@ -56,13 +56,13 @@ int order_read(struct order *o, struct slice line)
   json_reader_init(&r, line, JSON_MAX_DEPTH, &scratch);
   if (json_peek(&r) != JSON_OBJECT || json_enter(&r) != 0)
     return -1;
-  for (struct slice key; r.error == NULL && json_next_key(&r, &key) == 1;)
+  for (struct slice key; r.error == nullptr && json_next_key(&r, &key) == 1;)
     if (!slice_equal(key, SLICE("body")))
       read_field(o, &r, key);
     else if (json_peek(&r) == JSON_OBJECT && json_enter(&r) == 0)
-      while (r.error == NULL && json_next_key(&r, &key) == 1)
+      while (r.error == nullptr && json_next_key(&r, &key) == 1)
         read_field(o, &r, key);
-  return r.error == NULL ? 0 : -1;
+  return r.error == nullptr ? 0 : -1;
 }
 
 const char *order_text(const struct order *o, enum order_field field)

@@ -11,15 +11,15 @@
 
 static struct process *left_behind(const struct process *root)
 {
-  for (struct process *p = node.processes; p != NULL; p = p->next)
+  for (struct process *p = node.processes; p != nullptr; p = p->next)
     if (p->command == root->command && !p->has_ended)
       return p;
-  return NULL;
+  return nullptr;
 }
 
 int restarts_is_daemon(void)
 {
-  return node.root->status == 0 && left_behind(node.root) != NULL;
+  return node.root->status == 0 && left_behind(node.root) != nullptr;
 }
 
 static int64_t next_pause(const struct process *old)
@@ -33,14 +33,14 @@ void restarts_replace_root(const struct launch *how)
 {
   struct process *old = node.root;
   exits_report(old->status, next_pause(old) == MAX_PAUSE ? TURN_LOOPS : TURN_RESTARTS);
-  for (struct process *p; (p = left_behind(old)) != NULL;)
-    threads_signal(p, NULL, &(siginfo_t){.si_signo = SIGKILL});
+  for (struct process *p; (p = left_behind(old)) != nullptr;)
+    threads_signal(p, nullptr, &(siginfo_t){.si_signo = SIGKILL});
   old->is_root = 0;
   node.root = launch_command(how, old->command);
   node.root->pause = next_pause(old);
   node.root->started_at = node.clock->now + node.root->pause;
   node_thread(node.root->id)->stalled_until = node.root->started_at;
-  for (struct process *p = node.processes; p != NULL; p = p->next)
+  for (struct process *p = node.processes; p != nullptr; p = p->next)
     if (p->is_root && p->has_ended) /* one signal may have ended several roots */
       node.root = p;
 }

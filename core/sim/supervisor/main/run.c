@@ -24,7 +24,7 @@ static int try_call(struct thread *t)
   reopen_stale_files(t);
   node.tries++;
   const long result = call_try(t);
-  if (node.current == NULL) /* it has killed its own process */
+  if (node.current == nullptr) /* it has killed its own process */
     return 0;
   t->is_retry = 1;
   t->is_parked = result == CALL_PARK;
@@ -83,7 +83,7 @@ int64_t run_threads(int64_t now, struct slice input)
   while (!threads_are_done()) {
     const int64_t next_timer = timers_fire();
     struct thread *t = node.current = schedule_choose();
-    if (t != NULL) {
+    if (t != nullptr) {
       if (node.clock->now > now + QUANTUM || node.must_end_turn) {
         net_pump();
         return node.clock->now;

@@ -44,7 +44,7 @@ static int has_mode(const char *mode)
 static void fill(const struct content *c, struct slice bytes)
 {
   if (write(c->fd, bytes.data, bytes.length) != (ssize_t)bytes.length)
-    (void)node_need(NULL);
+    (void)node_need(nullptr);
 }
 
 static struct content *make(const char *path, mode_t mode)
@@ -60,7 +60,7 @@ static struct content *make(const char *path, mode_t mode)
 
 static void make_file(char *path, struct slice bytes)
 {
-  for (char *slash = path; (slash = strchr(slash + 1, '/')) != NULL; *slash = '/') {
+  for (char *slash = path; (slash = strchr(slash + 1, '/')) != nullptr; *slash = '/') {
     struct place p;
     *slash = '\0';
     if (place_resolve(node.threads[0], AT_FDCWD, path, 0, &p) == 0 && p.mode == 0)
@@ -84,7 +84,7 @@ static void answer_init(void)
 {
   segment_begin_message(order_text(&init, ORDER_SRC), "init_ok");
   if (bytes_format(&node.segments, ",\"in_reply_to\":%" PRId64 "}}\n", init.msg_id) != 0)
-    (void)node_need(NULL);
+    (void)node_need(nullptr);
 }
 
 static void start(void)
@@ -147,7 +147,7 @@ static void take_order(struct slice line)
     resets_apply_to_idle();
   else if (strcmp(type, "end resets") == 0)
     resets_end();
-  else if (node.root == NULL && order_is_init(&order) && order_read(&init, line) == 0)
+  else if (node.root == nullptr && order_is_init(&order) && order_read(&init, line) == 0)
     start();
 }
 
@@ -155,7 +155,7 @@ void server_take(struct slice line)
 {
   if (net_take(line))
     return;
-  if (node.root != NULL && has_mode("client"))
+  if (node.root != nullptr && has_mode("client"))
     schedule_take_input(line);
   else
     take_order(line);

@@ -15,14 +15,14 @@ void shutdown_forget(void)
 
 static void terminate(struct process *p)
 {
-  threads_signal(p, NULL, &(siginfo_t){.si_signo = SIGTERM});
+  threads_signal(p, nullptr, &(siginfo_t){.si_signo = SIGTERM});
 }
 
 /* A root that has called exec only once is still the shell, so the program is its child. */
 static void terminate_command(struct process *root)
 {
   int has_child = 0;
-  for (struct process *p = node.processes; p != NULL && root->programs <= 1; p = p->next)
+  for (struct process *p = node.processes; p != nullptr && root->programs <= 1; p = p->next)
     if (p->parent == root && !p->has_ended) {
       terminate(p);
       has_child = 1;
@@ -34,7 +34,7 @@ static void terminate_command(struct process *root)
 void shutdown_begin(void)
 {
   has_begun = 1;
-  for (struct process *p = node.processes; p != NULL; p = p->next)
+  for (struct process *p = node.processes; p != nullptr; p = p->next)
     if (p->is_root && !p->has_ended)
       terminate_command(p);
 }
@@ -42,8 +42,8 @@ void shutdown_begin(void)
 /* A start script may end without passing the signal on. Its children then count as programs. */
 static void terminate_orphans(int command)
 {
-  for (struct process *p = node.processes; p != NULL; p = p->next) {
-    const int is_orphan = !p->has_ended && (p->parent == NULL || p->parent->has_ended);
+  for (struct process *p = node.processes; p != nullptr; p = p->next) {
+    const int is_orphan = !p->has_ended && (p->parent == nullptr || p->parent->has_ended);
     if (is_orphan && !p->is_root && p->command == command) {
       p->is_root = 1;
       terminate(p);
@@ -55,9 +55,9 @@ static void terminate_orphans(int command)
  * would report that end. */
 static struct process *next_root(void)
 {
-  struct process *found = NULL;
-  for (struct process *p = node.processes; p != NULL; p = p->next)
-    if (p->is_root && (found == NULL || p->has_ended))
+  struct process *found = nullptr;
+  for (struct process *p = node.processes; p != nullptr; p = p->next)
+    if (p->is_root && (found == nullptr || p->has_ended))
       found = p;
   return found;
 }
@@ -70,7 +70,7 @@ int shutdown_take_exit(void)
   node.root->is_root = 0;
   terminate_orphans(node.root->command);
   struct process *next = next_root();
-  if (next != NULL) {
+  if (next != nullptr) {
     node.root = next;
   } else {
     notes_add(TURN_NOTE_SHUT_DOWN, "");

@@ -58,7 +58,7 @@ static int move_lines(struct bytes *to, struct bytes *stream, int is_last)
   if (is_last && stream->data[stream->length - 1] != '\n' && bytes_append_byte(stream, '\n') != 0)
     return -1;
   const char *last = memrchr(stream->data, '\n', stream->length);
-  const size_t count = last != NULL ? (size_t)(last + 1 - stream->data) : 0;
+  const size_t count = last != nullptr ? (size_t)(last + 1 - stream->data) : 0;
   if (bytes_append(to, stream->data, count) != 0)
     return -1;
   bytes_consume(stream, count);
@@ -76,7 +76,7 @@ static void answer(int to, int64_t wake, int status)
     .wake_ns = wake, .status = status, .lost_writes = (int64_t)lost_writes};
   lost_writes = 0;
   head.unread_bytes = (int64_t)schedule_unread_bytes();
-  if (node.clock != NULL) {
+  if (node.clock != nullptr) {
     head.clock_readings = node.clock->readings;
     head.wall_readings = node.clock->wall_readings;
     node.clock->readings = node.clock->wall_readings = 0;
@@ -105,10 +105,10 @@ static void answer(int to, int64_t wake, int status)
 
 static void write_profile(const char *path)
 {
-  FILE *file = path != NULL ? fopen(path, "ae") : NULL;
-  if (file == NULL)
+  FILE *file = path != nullptr ? fopen(path, "ae") : nullptr;
+  if (file == nullptr)
     return;
-  struct rusage usage = {0};
+  struct rusage usage = {};
   (void)getrusage(RUSAGE_SELF, &usage);
   (void)fprintf(file, "supervisor_kb=%ld stops=%" PRIu64, usage.ru_maxrss, node.stops);
   for (long number = 0; number < NODE_CALLS; number++)
@@ -171,7 +171,7 @@ static void take_server_turn(const struct turn_head *head, struct slice line, in
     node.clock->now = head->now_ns;
   if (line.length > 0)
     server_take(line);
-  if (head->todo == TURN_KERNEL || node.root == NULL) {
+  if (head->todo == TURN_KERNEL || node.root == nullptr) {
     take_kernel_turn(to);
     return;
   }
@@ -181,7 +181,7 @@ static void take_server_turn(const struct turn_head *head, struct slice line, in
   }
   int64_t wake = run_threads(head->now_ns, SLICE(""));
   while (threads_are_done() && server_take_exit()) {
-    if (node.root == NULL) { /* it has shut down */
+    if (node.root == nullptr) { /* it has shut down */
       take_kernel_turn(to);
       return;
     }
@@ -208,8 +208,8 @@ static void take_turn(struct slice turn, int to, char **words, const char *profi
   }
   const int loses_power = head.todo == TURN_POWER_OFF || head.todo == TURN_ZERO_TAIL;
   if (head.todo == TURN_KILL || loses_power ||
-      (head.todo == TURN_RUN && node.root == NULL && !node.is_server)) {
-    const int is_cut_short = head.todo == TURN_KILL && node.root != NULL && !threads_are_done();
+      (head.todo == TURN_RUN && node.root == nullptr && !node.is_server)) {
+    const int is_cut_short = head.todo == TURN_KILL && node.root != nullptr && !threads_are_done();
     write_profile(profile);
     threads_kill_all();
     if (is_cut_short) /* only after a kill: a program that exits restarts too soon for eviction */
@@ -223,7 +223,7 @@ static void take_turn(struct slice turn, int to, char **words, const char *profi
     return;
   }
   placement_follow((int)head.processor);
-  if (node.clock == NULL)
+  if (node.clock == nullptr)
     node.clock = shared_pages_make();
   node.clock->wall_offset = head.wall_ns - head.now_ns;
   if (head.todo == TURN_RUN)
@@ -245,7 +245,7 @@ static void take_turn(struct slice turn, int to, char **words, const char *profi
 static int take_dump(struct slice turn, int to)
 {
   struct turn_head head;
-  struct bytes notes = {0};
+  struct bytes notes = {};
   size_t written;
   memcpy(&head, turn.data, sizeof head);
   if (head.todo != TURN_DUMP)
@@ -268,7 +268,7 @@ void turns_serve(int from, int to, char **words, const char *profile)
   drive_install();
   if (setjmp(node.on_failure) != 0) {
     threads_kill_all();
-    if (node.clock != NULL)
+    if (node.clock != nullptr)
       (void)shortcuts_collect(); /* collect the program's last output */
     if (!rerun_begin()) {
       notes_add(TURN_NOTE_FAILURE, node.failure);

@@ -28,14 +28,14 @@ int addresses_is_unspecified(const struct thread *t, struct region from)
 
 struct sockaddr_in addresses_encode(struct address a)
 {
-  return (struct sockaddr_in){AF_INET, htons((uint16_t)a.port), {htonl(a.ip)}, {0}};
+  return (struct sockaddr_in){AF_INET, htons((uint16_t)a.port), {htonl(a.ip)}, {}};
 }
 
 int addresses_route(const struct sock *s, struct address *to)
 {
   if (to->ip == 0)
     to->ip = s->bound_ip != 0 ? s->bound_ip : INADDR_LOOPBACK;
-  if (hosts_name_of(to->ip) == NULL) {
+  if (hosts_name_of(to->ip) == nullptr) {
     char text[32];
     (void)snprintf(text, sizeof text, "%s:%d", inet_ntoa((struct in_addr){htonl(to->ip)}),
                    to->port);

@@ -75,7 +75,7 @@ static int apply(const struct control_item *item, struct segment *g, size_t *spl
   if (is_ignored(item))
     return 0;
   const struct option_row *row = options_find(item->level, item->type);
-  return row != NULL ? notes_refuse(EINVAL, "sent the control message %s", row->text) : -EINVAL;
+  return row != nullptr ? notes_refuse(EINVAL, "sent the control message %s", row->text) : -EINVAL;
 }
 
 int ancillary_apply(const struct thread *t, const struct transfer *x, struct segment *g,
@@ -123,7 +123,7 @@ int ancillary_report_datagram(const struct thread *t, const struct transfer *x,
   const struct in_pktinfo info = {interfaces_index_of(g->dest_ip), to.sin_addr, to.sin_addr};
   const int ttl = g->ttl != 0 ? (int)g->ttl : OPTIONS_USUAL_TTL;
   const unsigned char tos = (unsigned char)g->tos;
-  struct control c = {0};
+  struct control c = {};
   add_time(&c, s, q->arrived_at);
   if (options_value(s, OPTION_REPORTS_DROPS) && s->drops > 0)
     message_add_control(&c, SOL_SOCKET, SO_RXQ_OVFL, &s->drops, sizeof s->drops);
@@ -143,7 +143,7 @@ int ancillary_report_datagram(const struct thread *t, const struct transfer *x,
 int ancillary_report_stream(const struct thread *t, const struct transfer *x, const struct sock *s,
                             int unread)
 {
-  struct control c = {0};
+  struct control c = {};
   if (unread == 0 && s->in.has_fin) /* so that the program reads on, and finds the end */
     unread = 1;
   add_time(&c, s, s->heard_at + node.clock->wall_offset);

@@ -46,7 +46,7 @@ void connection_refuse(const struct segment *g)
 void connection_end(struct sock *s, int error)
 {
   if (s->ticket == 0)
-    s->listener = NULL;
+    s->listener = nullptr;
   if (!s->is_closed)
     shortcuts_forget_reads(); /* reads must stop again, since only we know the error */
   s->state = SOCK_DEAD;

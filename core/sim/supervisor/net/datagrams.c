@@ -29,7 +29,7 @@ static int enqueue(const struct sock *s, struct segment_queue *q, const struct s
 static void take_refusal(const struct segment *g)
 {
   struct sock *s = sock_with_id(g->dest_id);
-  if (s == NULL || s->state == SOCK_DEAD)
+  if (s == nullptr || s->state == SOCK_DEAD)
     return;
   if (options_value(s, OPTION_REPORTS_ERRORS))
     (void)enqueue(s, &s->errors, g);
@@ -61,7 +61,7 @@ void datagrams_take(const struct segment *g)
     return;
   }
   struct sock *s = ports_receiver_of(g);
-  if (s == NULL)
+  if (s == nullptr)
     refuse(g);
   else if (enqueue(s, &s->queue, g))
     pair_set_readable(s);
@@ -71,7 +71,7 @@ void datagrams_take(const struct segment *g)
 
 long datagrams_connect(const struct thread *t, struct sock *s, struct region address)
 {
-  struct address to = {0};
+  struct address to = {};
   if (addresses_is_unspecified(t, address)) {
     s->ip = s->bound_ip;
     s->port = s->bound_port;
@@ -106,7 +106,7 @@ static int make_header(const struct thread *t, const struct transfer *x, struct 
 {
   const int ttl = options_value(s, OPTION_TTL),
             reports_errors = options_value(s, OPTION_REPORTS_ERRORS);
-  struct address to = {0};
+  struct address to = {};
   int error = read_destination(t, x, s, &to);
   if (error != 0 || (error = ports_assign(s)) != 0)
     return error;
@@ -214,22 +214,22 @@ long datagrams_receive(struct thread *t, const struct transfer *x, struct sock *
 {
   const int wants_error = x->flags & MSG_ERRQUEUE;
   struct segment_queue *q = wants_error ? &s->errors : &s->queue;
-  if (wants_error && q->first == NULL)
+  if (wants_error && q->first == nullptr)
     return -EAGAIN;
   if (!wants_error && s->error != 0)
     /* A batch would lose the error. */
     return t->batch.done > 0 ? -EAGAIN : -pair_take_error(s, copy);
-  if (q->first == NULL && s->is_read_shut && streams_may_wait(copy, x->flags))
+  if (q->first == nullptr && s->is_read_shut && streams_may_wait(copy, x->flags))
     return 0;
-  if (q->first == NULL)
+  if (q->first == nullptr)
     return streams_await_input(t, copy, x->flags);
   const long result = hand_over(t, x, s, q->first);
   t->spins = 0;
   if (wants_error || !(x->flags & MSG_PEEK))
     free(segment_pop(q));
   if (wants_error)
-    s->error = q->first != NULL ? ECONNREFUSED : 0;
-  if (s->queue.first == NULL && s->error == 0 && !s->is_read_shut)
+    s->error = q->first != nullptr ? ECONNREFUSED : 0;
+  if (s->queue.first == nullptr && s->error == 0 && !s->is_read_shut)
     pair_clear_readable(s, copy);
   return result;
 }

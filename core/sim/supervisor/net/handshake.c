@@ -39,7 +39,7 @@ static struct sock *made_by(const struct segment *g)
         s->state != SOCK_DEAD)
       return s;
   }
-  return NULL;
+  return nullptr;
 }
 
 static int is_full(const struct sock *listener)
@@ -53,11 +53,11 @@ static int is_full(const struct sock *listener)
 void handshake_take_syn(const struct segment *g)
 {
   struct sock *s = made_by(g), *listener = ports_receiver_of(g);
-  if (s != NULL && s->state == SOCK_HALF_OPEN)
+  if (s != nullptr && s->state == SOCK_HALF_OPEN)
     send_step(s);
-  else if (s == NULL && listener == NULL)
+  else if (s == nullptr && listener == nullptr)
     connection_refuse(g);
-  if (s != NULL || listener == NULL || is_full(listener))
+  if (s != nullptr || listener == nullptr || is_full(listener))
     return;
   s = sock_add(SOCK_IS_TCP);
   s->is_passive = 1;
@@ -110,10 +110,11 @@ void handshake_retry(struct sock *s)
 
 struct sock *handshake_first_waiting(const struct sock *listener)
 {
-  struct sock *first = NULL;
+  struct sock *first = nullptr;
   for (int i = 0; i < sock_active.count; i++) {
     struct sock *s = sock_active.items[i];
-    if (s->listener == listener && s->ticket != 0 && (first == NULL || s->ticket < first->ticket))
+    if (s->listener == listener && s->ticket != 0 &&
+        (first == nullptr || s->ticket < first->ticket))
       first = s;
   }
   return first;
@@ -127,7 +128,7 @@ void handshake_stop_listening(struct sock *listener)
       continue;
     if (s->state != SOCK_DEAD)
       connection_abort(s);
-    s->listener = NULL;
+    s->listener = nullptr;
   }
   connection_end(listener, 0);
 }

@@ -77,7 +77,7 @@ const char *hosts_name_of(uint32_t ip)
   }
   if (hosts_is_loopback(ip))
     ip = own_address;
-  return ip > NODES && ip <= NODES + node_count ? names[ip - NODES - 1] : NULL;
+  return ip > NODES && ip <= NODES + node_count ? names[ip - NODES - 1] : nullptr;
 }
 
 int hosts_is_loopback(uint32_t ip)

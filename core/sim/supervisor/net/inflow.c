@@ -37,9 +37,9 @@ static void take_early(struct sock *s)
 {
   for (int64_t before = -1; before != s->in.received;) {
     struct segment_queue early = s->queue;
-    s->queue = (struct segment_queue){0};
+    s->queue = (struct segment_queue){};
     before = s->in.received;
-    for (struct queued_segment *q; (q = segment_pop(&early)) != NULL; free(q))
+    for (struct queued_segment *q; (q = segment_pop(&early)) != nullptr; free(q))
       if (!take_in_order(s, &q->segment))
         segment_push(&s->queue, &q->segment);
   }

@@ -32,7 +32,7 @@ static struct interface interface_at(int index)
   if (index == 1)
     return (struct interface){
       "lo", 1, IFF_UP | IFF_RUNNING | IFF_LOOPBACK, ARPHRD_LOOPBACK, 65536, htonl(INADDR_LOOPBACK),
-      {0}};
+      {}};
   return (struct interface){"eth0", 2,         IFF_UP | IFF_RUNNING,        ARPHRD_ETHER,
                             1500,   htonl(ip), {2, 0, 0, 0, 0, (uint8_t)ip}};
 }
@@ -95,7 +95,7 @@ static void reply(struct sock *s, struct nlmsghdr head, unsigned short type, int
   message.length = 0;
   append(&message, &head, sizeof head);
   if (type == NLMSG_DONE)
-    append(&message, &(int){0}, sizeof(int));
+    append(&message, &(int){}, sizeof(int));
   else if (type == RTM_NEWLINK)
     append_link(&message, interface_at(index));
   else
@@ -137,17 +137,17 @@ static void set_address(struct ifreq *r, uint32_t ip)
 static long list_interfaces(const struct thread *t, long at)
 {
   struct ifconf list;
-  struct ifreq all[INTERFACES] = {0};
+  struct ifreq all[INTERFACES] = {};
   if (tracee_peek(t, at, &list, sizeof list) != 0)
     return -EFAULT;
   for (int i = 0; i < INTERFACES; i++) {
     (void)snprintf(all[i].ifr_name, IFNAMSIZ, "%s", interface_at(i + 1).name);
     set_address(&all[i], interface_at(i + 1).ip);
   }
-  if (list.ifc_buf == NULL || list.ifc_len > (int)sizeof all)
+  if (list.ifc_buf == nullptr || list.ifc_len > (int)sizeof all)
     list.ifc_len = sizeof all;
   list.ifc_len = list.ifc_len < 0 ? 0 : list.ifc_len - list.ifc_len % (int)sizeof *all;
-  if (list.ifc_buf != NULL && tracee_poke(t, (long)list.ifc_buf, all, (size_t)list.ifc_len) != 0)
+  if (list.ifc_buf != nullptr && tracee_poke(t, (long)list.ifc_buf, all, (size_t)list.ifc_len) != 0)
     return -EFAULT;
   return tracee_poke(t, at, &list, sizeof list);
 }

@@ -68,8 +68,8 @@ void net_pump(void)
   if (sock_active.count == 0)
     return;
   pair_look_for_hang_ups();
-  for (pump_sockets(); looped->first != NULL; pump_sockets())
-    for (struct queued_segment *q; (q = segment_pop(looped)) != NULL; free(q))
+  for (pump_sockets(); looped->first != nullptr; pump_sockets())
+    for (struct queued_segment *q; (q = segment_pop(looped)) != nullptr; free(q))
       take_segment(&q->segment);
   sock_sweep();
 }

@@ -83,7 +83,7 @@ static int set_linger(const struct thread *t, struct region value, struct sock *
 
 static int set_interface(const struct thread *t, struct region value, struct sock *s)
 {
-  char name[NAME_BYTES] = {0};
+  char name[NAME_BYTES] = {};
   const int size = region_read(t, value, name, 0, sizeof name - 1);
   if (size < 0)
     return size;
@@ -95,7 +95,7 @@ static int set_interface(const struct thread *t, struct region value, struct soc
 
 static int set_congestion(const struct thread *t, struct region value, struct sock *s)
 {
-  char name[NAME_BYTES] = {0};
+  char name[NAME_BYTES] = {};
   const int size = region_read(t, value, name, 1, sizeof name - 1);
   if (size < 0)
     return size;
@@ -133,7 +133,7 @@ static int set_number(const struct thread *t, const struct option_request *r, st
 {
   const struct option_row *row = options_find(r->level, r->name);
   int number = 0, error = 0;
-  if (row == NULL)
+  if (row == nullptr)
     return decline(r);
   if (row->rule != RULE_REFUSED && row->rule != RULE_FAILS)
     error = read_number(t, r, &number);
@@ -184,7 +184,7 @@ static int report_stored(const struct thread *t, const struct option_request *r,
                          const struct sock *s)
 {
   const struct option_row *row = options_find(r->level, r->name);
-  if (row == NULL)
+  if (row == nullptr)
     return decline(r);
   if (row->rule == RULE_REFUSED)
     return notes_refuse(ENOPROTOOPT, "called getsockopt for %s", row->text);

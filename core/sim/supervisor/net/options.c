@@ -170,17 +170,17 @@ const struct option_row option_rows[] = {
   {IP(IP_XFRM_POLICY), FAILS(EPERM)},
   {TCP(TCP_REPAIR_QUEUE), FAILS(EPERM)},
   {TCP(TCP_REPAIR_WINDOW), FAILS(EPERM)},
-  {.text = NULL},
+  {.text = nullptr},
 };
 
 static_assert(COUNT(option_rows) <= SOCK_OPTIONS, "a socket has room for all options");
 
 const struct option_row *options_find(int level, int name)
 {
-  for (const struct option_row *row = option_rows; row->text != NULL; row++)
+  for (const struct option_row *row = option_rows; row->text != nullptr; row++)
     if (row->level == level && row->name == name)
       return row;
-  return NULL;
+  return nullptr;
 }
 
 int options_read(const struct sock *s, const struct option_row *row)

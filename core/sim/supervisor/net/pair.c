@@ -65,7 +65,7 @@ int pair_attach(struct sock *s, int ours, int copy)
 
 long pair_open(struct thread *t, struct sock *s, long flags)
 {
-  int ends[2] = {0};
+  int ends[2] = {};
   const long at = shared_pages_lend_at(0, ends, sizeof ends);
   const long type = SOCK_STREAM | (flags & (SOCK_NONBLOCK | SOCK_CLOEXEC));
   const long error = inject_call(t, SYS_socketpair, (long[6]){AF_UNIX, type, 0, at});
@@ -86,7 +86,7 @@ long pair_open(struct thread *t, struct sock *s, long flags)
 int pair_borrow(const struct sock *s)
 {
   const struct process *p = node_process(s->user);
-  const int copy = p != NULL && !p->has_ended ? tracee_copy_fd(p, s->user_fd) : -1;
+  const int copy = p != nullptr && !p->has_ended ? tracee_copy_fd(p, s->user_fd) : -1;
   struct stat file;
   if (copy < 0 || (fstat(copy, &file) == 0 && S_ISSOCK(file.st_mode) && file.st_ino == s->inode))
     return copy;
@@ -129,7 +129,7 @@ int pair_take_error(struct sock *s, int copy)
   int raised;
   (void)getsockopt(copy, SOL_SOCKET, SO_ERROR, &raised, &(socklen_t){sizeof raised});
   s->error = 0;
-  if (s->type == SOCK_IS_UDP && s->queue.first == NULL)
+  if (s->type == SOCK_IS_UDP && s->queue.first == nullptr)
     pair_clear_readable(s, copy);
   return error;
 }
@@ -209,7 +209,7 @@ void pair_look_for_hang_ups(void)
     count = epoll_wait(hang_ups, events, COUNT(events), 0);
     for (int i = 0; i < count; i++) {
       struct sock *s = sock_with_id((int64_t)events[i].data.u64);
-      if (s != NULL)
+      if (s != nullptr)
         s->hang_up = events[i].events;
     }
   }

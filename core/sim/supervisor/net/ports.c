@@ -69,7 +69,7 @@ static int fit(const struct sock *s, const struct segment *g)
  * newest socket gets everything. */
 struct sock *ports_receiver_of(const struct segment *g)
 {
-  struct sock *best = NULL;
+  struct sock *best = nullptr;
   uint64_t best_rank = 0;
   for (int i = 0; i < sock_active.count; i++) {
     struct sock *s = sock_active.items[i];

@@ -20,7 +20,7 @@ struct renewal {
 
 static int leads_to(const struct thread *t, int fd, const char *wanted)
 {
-  char path[64], target[64] = {0};
+  char path[64], target[64] = {};
   (void)snprintf(path, sizeof path, "/proc/%d/fd/%d", (int)t->tid, fd);
   return readlink(path, target, sizeof target - 1) > 0 && strcmp(target, wanted) == 0;
 }
@@ -44,10 +44,11 @@ static int register_again(int epoll, void *ctx)
   const struct renewal *r = ctx;
   char line[256];
   (void)snprintf(line, sizeof line, "/proc/%d/fdinfo/%d", (int)r->thread->tid, epoll);
-  FILE *entries = leads_to(r->thread, epoll, "anon_inode:[eventpoll]") ? fopen(line, "re") : NULL;
-  if (entries == NULL)
+  FILE *entries =
+    leads_to(r->thread, epoll, "anon_inode:[eventpoll]") ? fopen(line, "re") : nullptr;
+  if (entries == nullptr)
     return 0;
-  while (fgets(line, sizeof line, entries) != NULL) {
+  while (fgets(line, sizeof line, entries) != nullptr) {
     if (tracee_number(line, " ino:", 16) != r->old_inode)
       continue;
     const struct epoll_event event = {.events = (uint32_t)tracee_number(line, "events:", 16),

@@ -30,7 +30,7 @@ void segment_push(struct segment_queue *q, const struct segment *g)
   if (g->data.length > 0)
     memcpy(copy->data, g->data.data, g->data.length);
   copy->segment.data.data = copy->data;
-  *(q->first == NULL ? &q->first : &q->last->next) = copy;
+  *(q->first == nullptr ? &q->first : &q->last->next) = copy;
   q->last = copy;
   q->bytes += g->data.length + OVERHEAD_BYTES;
 }
@@ -38,7 +38,7 @@ void segment_push(struct segment_queue *q, const struct segment *g)
 struct queued_segment *segment_pop(struct segment_queue *q)
 {
   struct queued_segment *first = q->first;
-  if (first != NULL) {
+  if (first != nullptr) {
     q->first = first->next;
     q->bytes -= first->segment.data.length + OVERHEAD_BYTES;
   }
@@ -47,7 +47,7 @@ struct queued_segment *segment_pop(struct segment_queue *q)
 
 void segment_clear(struct segment_queue *q)
 {
-  while (q->first != NULL)
+  while (q->first != nullptr)
     free(segment_pop(q));
 }
 
@@ -68,7 +68,7 @@ static void put(const char *text)
 static void need(int result)
 {
   if (result != 0)
-    (void)node_need(NULL);
+    (void)node_need(nullptr);
 }
 
 static void put_data(struct slice data)
@@ -163,7 +163,7 @@ static const struct field *find_field(struct slice name)
   for (const struct field *f = fields; f < fields + COUNT(fields); f++)
     if (slice_equal(name, slice_of(f->name)))
       return f;
-  return NULL;
+  return nullptr;
 }
 
 static void read_body(struct json_reader *r, struct segment *g)
@@ -172,7 +172,7 @@ static void read_body(struct json_reader *r, struct segment *g)
     const struct field *f = find_field(key);
     const int is_type = slice_equal(key, SLICE("type")), is_data = slice_equal(key, SLICE("data"));
     struct number n;
-    if (f != NULL && json_peek(r) == JSON_NUMBER) {
+    if (f != nullptr && json_peek(r) == JSON_NUMBER) {
       if (json_read_number(r, &n) == 0 && !n.is_double)
         memcpy((char *)g + f->offset, &n.integer, sizeof n.integer);
     } else if ((is_type || is_data) && json_peek(r) == JSON_STRING) {
@@ -196,12 +196,12 @@ int segment_read(struct slice line, struct segment *g)
   json_reader_init(&r, line, JSON_MAX_DEPTH, &scratch);
   if (json_peek(&r) != JSON_OBJECT || json_enter(&r) != 0)
     return -1;
-  for (struct slice key, name; r.error == NULL && json_next_key(&r, &key) == 1;)
+  for (struct slice key, name; r.error == nullptr && json_next_key(&r, &key) == 1;)
     if (slice_equal(key, SLICE("body")) && json_peek(&r) == JSON_OBJECT && json_enter(&r) == 0)
       read_body(&r, g);
     else if (slice_equal(key, SLICE("src")) && json_peek(&r) == JSON_STRING)
       g->src_ip = json_read_string(&r, &name) == 0 ? hosts_address_of(name) : 0;
     else
       (void)json_skip(&r);
-  return r.error == NULL && g->kind != SEGMENT_KINDS && g->src_ip != 0 ? 0 : -1;
+  return r.error == nullptr && g->kind != SEGMENT_KINDS && g->src_ip != 0 ? 0 : -1;
 }

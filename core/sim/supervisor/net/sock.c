@@ -56,7 +56,7 @@ struct sock *sock_add(enum sock_type type)
   s->retry_at = s->ack_at = s->probe_at = s->expires_at = s->deferred_until = NEVER;
   append(&sock_active, s);
   if (map_set(&by_id, (uint64_t)s->id, s) != 0)
-    (void)node_need(NULL);
+    (void)node_need(nullptr);
   return s;
 }
 
@@ -74,7 +74,7 @@ void sock_set_inode(struct sock *s, ino_t inode)
 {
   s->inode = inode;
   if (map_set(&by_inode, inode, s) != 0)
-    (void)node_need(NULL);
+    (void)node_need(nullptr);
 }
 
 static int note_holder(int fd, void *process)
@@ -83,8 +83,8 @@ static int note_holder(int fd, void *process)
   struct stat file;
   (void)snprintf(path, sizeof path, "/proc/%d/fd/%d", (int)((struct process *)process)->pid, fd);
   struct sock *s =
-    stat(path, &file) == 0 && S_ISSOCK(file.st_mode) ? sock_with_inode(file.st_ino) : NULL;
-  if (s != NULL)
+    stat(path, &file) == 0 && S_ISSOCK(file.st_mode) ? sock_with_inode(file.st_ino) : nullptr;
+  if (s != nullptr)
     s->is_held = 1;
   return 0;
 }
@@ -96,7 +96,7 @@ static void free_unheld(void)
   int kept = 0;
   for (int i = 0; i < retired.count; i++)
     retired.items[i]->is_held = 0;
-  for (struct process *p = node.processes; p != NULL; p = p->next)
+  for (struct process *p = node.processes; p != nullptr; p = p->next)
     if (!p->has_ended)
       (void)tracee_visit_fds(p, note_holder, p);
   for (int i = 0; i < retired.count; i++)
@@ -113,7 +113,7 @@ void sock_sweep(void)
   int kept = 0;
   for (int i = 0; i < sock_active.count; i++) {
     struct sock *s = sock_active.items[i];
-    if (s->state != SOCK_DEAD || s->ours >= 0 || s->listener != NULL) {
+    if (s->state != SOCK_DEAD || s->ours >= 0 || s->listener != nullptr) {
       sock_active.items[kept++] = s;
       continue;
     }

@@ -22,8 +22,8 @@ enum { TYPE_MASK = 0xf };
 
 struct sock *socket_calls_find(const struct thread *t, const struct descriptor *d)
 {
-  struct sock *s = S_ISSOCK(d->file.st_mode) ? sock_with_inode(d->file.st_ino) : NULL;
-  if (s != NULL) {
+  struct sock *s = S_ISSOCK(d->file.st_mode) ? sock_with_inode(d->file.st_ino) : nullptr;
+  if (s != nullptr) {
     s->user = t->process->id;
     s->user_fd = d->fd;
   }
@@ -138,7 +138,7 @@ int socket_calls_count(const struct sock *s, int copy, unsigned request)
     return (int)s->out.bytes.length;
   if (s->type == SOCK_IS_TCP)
     return inflow_unread(s, copy);
-  return s->queue.first != NULL ? (int)s->queue.first->segment.data.length : 0;
+  return s->queue.first != nullptr ? (int)s->queue.first->segment.data.length : 0;
 }
 
 /* sendfile and splice move bytes through the pair itself, so it must carry a connection. */

@@ -39,12 +39,12 @@ static void probe(struct sock *s)
 static struct sock *receiver_of(const struct segment *g)
 {
   struct sock *s = sock_with_id(g->dest_id);
-  if (s == NULL || s->peer_ip != g->src_ip)
-    return NULL;
+  if (s == nullptr || s->peer_ip != g->src_ip)
+    return nullptr;
   if (s->state == SOCK_CONNECTING)
     return s;
   return (s->state == SOCK_OPEN || s->state == SOCK_HALF_OPEN) && s->peer_id == g->src_id ? s
-                                                                                          : NULL;
+                                                                                          : nullptr;
 }
 
 static int error_of_reset(const struct sock *s)
@@ -61,9 +61,9 @@ void tcp_take(const struct segment *g)
   struct sock *s = receiver_of(g);
   if (g->kind == SEGMENT_SYN)
     handshake_take_syn(g);
-  else if (s == NULL && g->kind != SEGMENT_RESET && g->kind != SEGMENT_ACK)
+  else if (s == nullptr && g->kind != SEGMENT_RESET && g->kind != SEGMENT_ACK)
     connection_refuse(g);
-  if (s == NULL)
+  if (s == nullptr)
     return;
   if (g->kind == SEGMENT_RESET) {
     connection_end(s, error_of_reset(s));

@@ -46,14 +46,14 @@ long tcp_calls_accept(struct thread *t, struct sock *listener, int copy, struct 
   if (listener->state != SOCK_LISTENING || flags & ~(SOCK_NONBLOCK | SOCK_CLOEXEC))
     return -EINVAL;
   struct sock *s = handshake_first_waiting(listener);
-  if (s == NULL)
+  if (s == nullptr)
     return streams_await_input(t, copy, 0);
   const long fd = pair_open(t, s, flags);
   if (fd < 0)
     return fd;
-  s->listener = NULL;
+  s->listener = nullptr;
   t->spins = 0;
-  if (handshake_first_waiting(listener) == NULL)
+  if (handshake_first_waiting(listener) == nullptr)
     pair_clear_readable(listener, copy);
   inflow_deliver(s);
   (void)addresses_write(t, s, peer, (struct address){s->peer_ip, s->peer_port});

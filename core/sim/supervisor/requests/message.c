@@ -85,7 +85,7 @@ struct lent {
 
 static void *lend(size_t offset, const void *data, size_t size)
 {
-  return size > 0 ? (void *)shared_pages_lend_at(offset, data, size) : NULL;
+  return size > 0 ? (void *)shared_pages_lend_at(offset, data, size) : nullptr;
 }
 
 static struct transfer redirect(const struct transfer *x, long number, struct msghdr *m)
@@ -93,7 +93,7 @@ static struct transfer redirect(const struct transfer *x, long number, struct ms
   struct transfer changed = *x;
   m->msg_iovlen = (size_t)x->buffers.count;
   m->msg_iov = (void *)x->buffers.list_at;
-  if (m->msg_iov == NULL)
+  if (m->msg_iov == nullptr)
     m->msg_iov = lend(offsetof(struct lent, part), x->buffers.parts, sizeof(struct iovec));
   changed.number = number;
   changed.args[1] = (long)lend(offsetof(struct lent, header), m, sizeof *m);

@@ -86,7 +86,7 @@ int decode_message(const struct thread *t, const long args[6], struct transfer *
     return -ENOBUFS;
   x->needs_socket = 1;
   x->flags = (int)args[2];
-  x->address = (struct region){(long)m.msg_name, m.msg_name != NULL ? (int)m.msg_namelen : 0,
+  x->address = (struct region){(long)m.msg_name, m.msg_name != nullptr ? (int)m.msg_namelen : 0,
                                at + (long)offsetof(struct msghdr, msg_namelen)};
   x->control = (struct region){(long)m.msg_control, (int)m.msg_controllen,
                                at + (long)offsetof(struct msghdr, msg_controllen)};

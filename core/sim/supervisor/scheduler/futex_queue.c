@@ -62,10 +62,10 @@ void futex_release(struct thread *t)
 
 static struct thread *first_at(const struct process *p, struct futex_wait *f)
 {
-  struct thread *first = NULL;
+  struct thread *first = nullptr;
   for (int i = 0; i < node.thread_count; i++) {
     struct thread *t = node.threads[i];
-    if ((first == NULL || t->futex.ticket < first->futex.ticket) && waits_at(t, p, f))
+    if ((first == nullptr || t->futex.ticket < first->futex.ticket) && waits_at(t, p, f))
       first = t;
   }
   return first;
@@ -81,7 +81,7 @@ long futex_wake(const struct process *p, long address, long max, uint32_t bits, 
 {
   struct futex_wait f = {.address = address, .bits = bits, .is_shared = is_shared};
   long count = 0;
-  for (struct thread *t; count < max && (t = first_at(p, &f)) != NULL; count++)
+  for (struct thread *t; count < max && (t = first_at(p, &f)) != nullptr; count++)
     futex_release(t);
   return count;
 }
@@ -91,8 +91,8 @@ long futex_wake(const struct process *p, long address, long max, uint32_t bits, 
 int futex_hand_over(const struct thread *t, long address, uint32_t flags, int is_shared)
 {
   struct thread *next = futex_first(t->process, address, FUTEX_BITSET_MATCH_ANY, is_shared);
-  const uint32_t value = flags | (next != NULL ? (uint32_t)next->id | FUTEX_WAITERS : 0);
-  if (next != NULL)
+  const uint32_t value = flags | (next != nullptr ? (uint32_t)next->id | FUTEX_WAITERS : 0);
+  if (next != nullptr)
     futex_release(next);
   return tracee_poke(t, address, &value, sizeof value);
 }
@@ -118,7 +118,7 @@ void futex_abandon(const struct thread *t)
 {
   struct {
     long first, offset, pending;
-  } list = {0}; /* the kernel's struct robust_list_head */
+  } list = {}; /* the kernel's struct robust_list_head */
   long head = 0;
   size_t size;
   if (syscall(SYS_get_robust_list, t->tid, &head, &size) != 0 || head == 0 ||

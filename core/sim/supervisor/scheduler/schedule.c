@@ -166,7 +166,7 @@ static void poll_descriptors(void)
 
 static int64_t ready_at(const struct thread *t)
 {
-  if (t->holder != NULL || t->process->is_stopped)
+  if (t->holder != nullptr || t->process->is_stopped)
     return NEVER;
   return t->is_parked && t->deadline > t->stalled_until ? t->deadline : t->stalled_until;
 }
@@ -180,7 +180,7 @@ static int is_ready(const struct thread *t)
  * is ready, unless `is_switch` says that the current thread is being preempted. */
 static struct thread *draw_ready(int is_switch)
 {
-  struct thread *chosen = NULL, *monitor = NULL;
+  struct thread *chosen = nullptr, *monitor = nullptr;
   uint64_t count = 0;
   for (int i = 0; i < node.thread_count; i++) {
     struct thread *t = node.threads[i];
@@ -189,17 +189,17 @@ static struct thread *draw_ready(int is_switch)
     else if (is_ready(t) && (++count == 1 || one_in(count)))
       chosen = t;
   }
-  return chosen != NULL ? chosen : monitor;
+  return chosen != nullptr ? chosen : monitor;
 }
 
 struct thread *schedule_choose(void)
 {
-  const int has_chance = may_switch, can_go_on = node.current != NULL && is_ready(node.current);
+  const int has_chance = may_switch, can_go_on = node.current != nullptr && is_ready(node.current);
   may_switch = 0;
   if (can_go_on && !(has_chance && one_in(SWITCHES)))
     return node.current;
-  struct thread *t = node.must_poll ? NULL : draw_ready(can_go_on);
-  if (t != NULL)
+  struct thread *t = node.must_poll ? nullptr : draw_ready(can_go_on);
+  if (t != nullptr)
     return t;
   poll_descriptors(); /* even without must_poll, since closing a pipe causes no stop */
   return draw_ready(can_go_on);

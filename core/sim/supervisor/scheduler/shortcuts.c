@@ -63,8 +63,8 @@ long shortcuts_collect(void)
 {
   struct shortcuts *s = shared();
   for (int i = 0; i < SHORTCUTS_WAITERS && s->woken >> i != 0; i++) {
-    struct thread *t = s->woken >> i & 1 ? node_thread(waiter_ids[i]) : NULL;
-    if (t != NULL)
+    struct thread *t = s->woken >> i & 1 ? node_thread(waiter_ids[i]) : nullptr;
+    if (t != nullptr)
       futex_release(t);
   }
   for (int i = 0; i < 2; i++) {
@@ -72,7 +72,7 @@ long shortcuts_collect(void)
     if (count > 0 && count <= SHORTCUTS_OUTPUT_BYTES)
       memcpy(node_extend(&node.output[i], count), s->output[i], count);
   }
-  if (node.current != NULL && s->short_sleeps >= 0 && s->short_sleeps < short_sleeps)
+  if (node.current != nullptr && s->short_sleeps >= 0 && s->short_sleeps < short_sleeps)
     node.current->short_sleeps += short_sleeps - (int)s->short_sleeps;
   short_sleeps = 0;
   s->woken = s->output_bytes[0] = s->output_bytes[1] = 0;
@@ -83,7 +83,7 @@ void shortcuts_offer(const struct thread *t)
 {
   struct process *p = t->process;
   const uint64_t place = (uint64_t)processor_next_instruction(t);
-  if (map_get(&p->offered, place) == NULL && map_set(&p->offered, place, p) == 0)
+  if (map_get(&p->offered, place) == nullptr && map_set(&p->offered, place, p) == 0)
     processor_patch(t, shared_pages_address());
 }
 
@@ -107,6 +107,6 @@ void shortcuts_forget_fd(struct process *p, int fd)
 
 void shortcuts_forget_reads(void)
 {
-  for (struct process *p = node.processes; p != NULL; p = p->next)
+  for (struct process *p = node.processes; p != nullptr; p = p->next)
     shortcuts_forget_fd(p, -1);
 }

@@ -66,7 +66,7 @@ static struct thread *choose(const struct process *p, int number)
     if (t->process == p && !(t->is_in_call && t->number == SYS_exit) && !blocks(t, number))
       return t;
   }
-  return NULL;
+  return nullptr;
 }
 
 static void wake(struct thread *t)
@@ -94,7 +94,7 @@ static void wake_parents(const struct process *p)
 void signals_note_child(const struct process *parent)
 {
   struct thread *t = choose(parent, SIGCHLD);
-  if (t != NULL)
+  if (t != nullptr)
     wake(t);
   else
     signals_wake_all(parent);
@@ -132,13 +132,13 @@ static void set_stopped(struct process *p, int number)
   siginfo_t info = {.si_signo = SIGCHLD};
   p->is_stopped = number != SIGCONT;
   p->untold_status = p->is_stopped ? W_STOPCODE(number) : CONTINUED;
-  if (p->parent == NULL || p->parent->has_ended)
+  if (p->parent == nullptr || p->parent->has_ended)
     return;
   info.si_code = p->is_stopped ? CLD_STOPPED : CLD_CONTINUED;
   info.si_pid = p->id;
   info.si_uid = node_user();
   info.si_status = number;
-  signals_send(p->parent, NULL, &info);
+  signals_send(p->parent, nullptr, &info);
   wake_parents(p->parent);
 }
 
@@ -148,16 +148,16 @@ void signals_send(struct process *p, struct thread *t, const siginfo_t *info)
   siginfo_t packed = *info;
   packed.si_errno = OURS + info->si_code;
   packed.si_code = SI_QUEUE;
-  if (t == NULL)
+  if (t == nullptr)
     t = choose(p, number);
-  if (SIGNAL_BIT(number) & STOPPING && t != NULL && has_default_effect(t, number)) {
+  if (SIGNAL_BIT(number) & STOPPING && t != nullptr && has_default_effect(t, number)) {
     if (!p->is_stopped)
       set_stopped(p, number);
     return;
   }
   if (number == SIGCONT && p->is_stopped)
     set_stopped(p, number);
-  if (t != NULL) {
+  if (t != nullptr) {
     (void)syscall(SYS_rt_tgsigqueueinfo, p->pid, t->tid, number, &packed);
     wake(t);
   } else {
@@ -172,7 +172,7 @@ void signals_translate(const struct process *p, siginfo_t *info)
       info->si_errno < OURS + MAX_CODE) {
     info->si_code = info->si_errno - OURS;
     info->si_errno = 0;
-    if (info->si_code == SI_TIMER && complete_timer != NULL)
+    if (info->si_code == SI_TIMER && complete_timer != nullptr)
       complete_timer(p, info);
   } else if (info->si_signo == SIGCHLD) {
     info->si_pid = node_id_of(info->si_pid);

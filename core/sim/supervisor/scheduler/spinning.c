@@ -64,7 +64,7 @@ static int step(struct thread *t, long signal_number, int *status)
 {
   if (signal_number == 0 && processor_emulate_step(t))
     return 1;
-  (void)ptrace(PTRACE_SINGLESTEP, t->tid, NULL, signal_number);
+  (void)ptrace(PTRACE_SINGLESTEP, t->tid, nullptr, signal_number);
   (void)watchdog_wait(t, t->tid, status);
   if (!WIFSTOPPED(*status))
     node_fail(ENDING_ENGINE, "was killed from outside, perhaps for lack of memory");
@@ -160,7 +160,7 @@ static enum spinning take_steps(struct thread *t, long *signal_number, int *stat
 {
   if (t->spin.stalled >= WATCHDOG_BUSY_S * SECOND ||
       (*signal_number != 0 && signals_is_fatal(t, (int)*signal_number))) {
-    t->spin = (struct spin){0};
+    t->spin = (struct spin){};
     return SPINNING_NOT;
   }
   for (int steps = 0; steps < MAX_LAP_STEPS; steps++) {
@@ -169,7 +169,7 @@ static enum spinning take_steps(struct thread *t, long *signal_number, int *stat
     if (has_stepped)
       continue;
     if (*status >> 16 != 0) /* a call, not a signal */
-      t->spin = (struct spin){0};
+      t->spin = (struct spin){};
     return SPINNING_STOPPED;
   }
   return stall(t, 0, t->spin.stalled);

@@ -58,12 +58,12 @@ static struct process *add_process(pid_t pid, struct process *parent)
                         .parent = parent,
                         .next = node.processes};
   node.processes = p;
-  if (parent != NULL)
+  if (parent != nullptr)
     inherit(p, parent);
   if (p->pidfd < 0)
     node_fail(ENDING_ENGINE, "could not be traced: pidfd_open: %s", strerror(errno));
-  p->folder = parent != NULL ? strdup(parent->folder) : getcwd(NULL, 0);
-  if (p->folder == NULL)
+  p->folder = parent != nullptr ? strdup(parent->folder) : getcwd(nullptr, 0);
+  if (p->folder == nullptr)
     node_fail(ENDING_NOT_STARTED, "has no working folder: %s", strerror(errno));
   if (strcmp(p->folder, "/") == 0)
     p->folder[0] = '\0';
@@ -86,11 +86,11 @@ static struct thread *add_thread(pid_t tid, struct process *p)
 
 struct process *threads_add_root(pid_t pid)
 {
-  if (node.root == NULL)
+  if (node.root == nullptr)
     node.next_id = FIRST_ID + (int)rng_below(&node.entropy, ID_RANGE);
-  struct process *p = add_process(pid, NULL);
+  struct process *p = add_process(pid, nullptr);
   p->is_root = 1;
-  if (node.root == NULL)
+  if (node.root == nullptr)
     node.root = p;
   (void)add_thread(pid, p);
   return p;
@@ -101,7 +101,7 @@ static void take_child(struct thread *t, int event)
 {
   unsigned long tid = 0;
   int status;
-  (void)ptrace(PTRACE_GETEVENTMSG, t->tid, NULL, &tid);
+  (void)ptrace(PTRACE_GETEVENTMSG, t->tid, nullptr, &tid);
   processor_read_call(t);
   if (early_child != (pid_t)tid)
     (void)watchdog_wait(t, (pid_t)tid, &status);
@@ -117,7 +117,7 @@ static void take_child(struct thread *t, int event)
     (void)tracee_poke(child, child_tid, &child->id, sizeof child->id);
   child->clear_tid = flags & CLONE_CHILD_CLEARTID ? child_tid : 0;
   t->child_id = is_thread ? 0 : child->id; /* no runtime reads the result for a thread */
-  t->holder = event == PTRACE_EVENT_VFORK ? child->process : NULL;
+  t->holder = event == PTRACE_EVENT_VFORK ? child->process : nullptr;
 }
 
 /* --- ends --------------------------------------------------------------- */
@@ -130,7 +130,7 @@ static void remove_thread(struct thread *t)
       node.threads[kept++] = node.threads[i];
   node.thread_count = kept;
   if (node.current == t)
-    node.current = NULL;
+    node.current = nullptr;
   descriptors_forget(t);
   bytes_free(&t->watched);
   free(t);
@@ -146,7 +146,7 @@ static void leave_memory(struct process *p)
   for (int i = node.thread_count; i-- > 0;) {
     struct thread *t = node.threads[i];
     if (t->holder == p)
-      t->holder = NULL;
+      t->holder = nullptr;
     if (t->process == p && (p->has_ended || t != node.current))
       remove_thread(t);
   }
@@ -157,16 +157,16 @@ static void leave_memory(struct process *p)
  * a signal at their parent's death. */
 static void bury(struct process *p)
 {
-  for (struct process *child = node.processes; child != NULL; child = child->next)
+  for (struct process *child = node.processes; child != nullptr; child = child->next)
     if (child->parent == p && child->has_ended)
-      child->parent = NULL;
+      child->parent = nullptr;
     else if (child->parent == p)
       signals_wake_all(child);
-  if (p->parent == NULL)
+  if (p->parent == nullptr)
     return;
   signals_note_child(p->parent);
   if (p->parent->has_ended || kill(p->pid, 0) != 0) /* a parent may ignore its children's ends */
-    p->parent = NULL;
+    p->parent = nullptr;
 }
 
 /* Handles what waitpid says of a thread that has ended, or that we do not wait for. */
@@ -176,7 +176,7 @@ static void take_note(pid_t tid, int status)
     early_child = tid;
     return;
   }
-  for (struct process *p = node.processes; p != NULL; p = p->next)
+  for (struct process *p = node.processes; p != nullptr; p = p->next)
     if (p->pid == tid && !p->has_ended) {
       p->has_ended = 1;
       p->status = status;
@@ -212,20 +212,20 @@ void threads_kill_all(void)
 {
   /* Kill all processes before waiting for any, so that waitpid returns even if a failure has made
    * us miss the end of a process. */
-  for (const struct process *p = node.processes; p != NULL; p = p->next)
+  for (const struct process *p = node.processes; p != nullptr; p = p->next)
     if (!p->has_ended)
       (void)kill(p->pid, SIGKILL);
-  for (const struct process *p = node.processes; p != NULL; p = p->next)
+  for (const struct process *p = node.processes; p != nullptr; p = p->next)
     kill_process(p);
-  while (waitpid(-1, NULL, __WALL | WNOHANG) > 0) { /* orphans */
+  while (waitpid(-1, nullptr, __WALL | WNOHANG) > 0) { /* orphans */
   }
-  while (node.processes != NULL) {
+  while (node.processes != nullptr) {
     struct process *p = node.processes;
     node.processes = p->next;
     free(p->folder);
     free(p);
   }
-  node.root = NULL;
+  node.root = nullptr;
   early_child = 0;
 }
 
@@ -241,7 +241,7 @@ static void abandon_mutexes(const struct process *p)
 
 void threads_end_process(const struct process *p)
 {
-  if (node.processes->next != NULL)
+  if (node.processes->next != nullptr)
     abandon_mutexes(p);
 }
 
@@ -259,15 +259,15 @@ void threads_signal(struct process *p, struct thread *t, const siginfo_t *info)
 static int take_signal(struct thread *t, int signal_number)
 {
   siginfo_t info;
-  if (ptrace(PTRACE_GETSIGINFO, t->tid, NULL, &info) != 0)
+  if (ptrace(PTRACE_GETSIGINFO, t->tid, nullptr, &info) != 0)
     return 0;
   if (signal_number == SIGSEGV && info.si_code == SI_KERNEL && processor_emulate(t))
     return 0;
   signals_translate(t->process, &info);
-  (void)ptrace(PTRACE_SETSIGINFO, t->tid, NULL, &info);
+  (void)ptrace(PTRACE_SETSIGINFO, t->tid, nullptr, &info);
   if (node.is_inspected && core_file_is_due(signal_number) && signals_is_fatal(t, signal_number))
     core_file_keep_crash(t, &info);
-  if (node.processes->next != NULL && signals_is_fatal(t, signal_number))
+  if (node.processes->next != nullptr && signals_is_fatal(t, signal_number))
     abandon_mutexes(t->process);
   return signal_number;
 }
@@ -301,7 +301,7 @@ static int run_to_stop(struct thread *t, long signal_number, int *status)
   enum spinning found = spinning_resume(t, &signal_number, status);
   for (int probes = node.thread_count > 1 ? PROBES : 0; found == SPINNING_NOT; signal_number = 0) {
     t->probes = probes;
-    (void)ptrace(PTRACE_CONT, t->tid, NULL, signal_number);
+    (void)ptrace(PTRACE_CONT, t->tid, nullptr, signal_number);
     if (wait_for_stop(t, status) != 0)
       return -1;
     probes = t->probes;
@@ -327,7 +327,7 @@ static void drop_probe(struct thread *t)
  * interpreter of a script on the real file system. */
 static void note_executable(const struct process *p)
 {
-  char link[32], path[PATH_MAX] = {0};
+  char link[32], path[PATH_MAX] = {};
   (void)snprintf(link, sizeof link, "/proc/%d/exe", (int)p->pid);
   if (readlink(link, path, sizeof path - 1) > 0 && access(path, F_OK) == 0)
     notes_add_once(TURN_NOTE_PROGRAM, path);

@@ -47,7 +47,7 @@ static size_t read_set(const struct thread *t, long set, void *to, size_t count)
 
 static struct user_regs_struct read_registers(const struct thread *t)
 {
-  struct user_regs_struct r = {0};
+  struct user_regs_struct r = {};
   (void)read_set(t, NT_PRSTATUS, &r, sizeof r);
   return r;
 }
@@ -146,7 +146,7 @@ long processor_child_tid(const struct thread *t)
 /* A 32-bit program has a smaller set of registers. */
 int processor_is_supported(const struct thread *t)
 {
-  struct user_regs_struct r = {0};
+  struct user_regs_struct r = {};
   return read_set(t, NT_PRSTATUS, &r, sizeof r) == sizeof r;
 }
 
@@ -250,7 +250,7 @@ __asm__(".pushsection .rodata\n"
         "guest_end:\n"
         ".popsection\n");
 
-__attribute__((visibility("hidden"))) extern const char guest_start[], guest_clock_gettime[],
+[[gnu::visibility("hidden")]] extern const char guest_start[], guest_clock_gettime[],
   guest_clock_getres[], guest_gettimeofday[], guest_getrandom[], guest_end[];
 
 struct slice processor_code(void)
@@ -375,7 +375,7 @@ static int store(const struct thread *t, const struct user_regs_struct *r, uint3
 {
   const size_t size = (size_t)1 << (code >> 30), count = code & IS_PAIR ? 2 : 1;
   const uint32_t sources[2] = {code & 31, code >> 10 & 31}, base = code >> 5 & 31;
-  char bytes[16] = {0};
+  char bytes[16] = {};
   for (size_t i = 0; i < count; i++)
     if (sources[i] != ZERO_OR_STACK)
       memcpy(bytes + i * size, &r->regs[sources[i]], size);

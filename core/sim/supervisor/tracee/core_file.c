@@ -97,7 +97,7 @@ static uint64_t bytes_to_keep(const struct writer *w, const struct mapping *m, i
 static int add_mapping(const struct mapping *m, void *ctx)
 {
   struct writer *w = ctx;
-  const int is_real_file = m->path[0] == '/' && strstr(m->path, " (deleted)") == NULL;
+  const int is_real_file = m->path[0] == '/' && strstr(m->path, " (deleted)") == nullptr;
   if (!m->is_readable)
     return 0;
   const struct segment s = {
@@ -168,7 +168,7 @@ static void add_thread(struct writer *w, const struct thread *t, const siginfo_t
   elf_fpregset_t floats;
   if (read_registers(t, NT_PRSTATUS, &status.pr_reg, sizeof status.pr_reg) != 0)
     return; /* the thread has ended */
-  status.pr_cursig = (short)(fatal != NULL ? fatal->si_signo : 0);
+  status.pr_cursig = (short)(fatal != nullptr ? fatal->si_signo : 0);
   add_note(w, NT_PRSTATUS, &status, sizeof status);
   if (read_registers(t, NT_PRFPREG, &floats, sizeof floats) == 0)
     add_note(w, NT_PRFPREG, &floats, sizeof floats);
@@ -176,7 +176,7 @@ static void add_thread(struct writer *w, const struct thread *t, const siginfo_t
   uint64_t pointer;
   if (set != 0 && read_registers(t, set, &pointer, sizeof pointer) == 0)
     add_note(w, set, &pointer, sizeof pointer);
-  if (fatal != NULL && t == w->thread)
+  if (fatal != nullptr && t == w->thread)
     add_note(w, NT_SIGINFO, fatal, sizeof *fatal);
 }
 
@@ -192,7 +192,7 @@ static void add_process(struct writer *w)
   add_note(w, NT_PRPSINFO, &info, sizeof info);
   add_note(w, NT_AUXV, vector, auxv_read(w->thread, vector));
 
-  struct bytes files = {0};
+  struct bytes files = {};
   const uint64_t head[] = {w->ranges.length / (3 * sizeof(uint64_t)), PAGE};
   append(&files, head, sizeof head);
   append(&files, w->ranges.data, w->ranges.length);
@@ -291,5 +291,5 @@ void core_file_keep_crash(const struct thread *t, const siginfo_t *fatal)
 
 const struct core_file *core_file_of_crash(void)
 {
-  return crash.fd >= 0 ? &crash : NULL;
+  return crash.fd >= 0 ? &crash : nullptr;
 }

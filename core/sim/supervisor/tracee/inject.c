@@ -27,7 +27,7 @@ static void run_to(struct thread *t, enum stop stop)
   int status;
   do {
     node.stops++;
-    (void)ptrace(stop == END_OF_CALL ? PTRACE_SYSCALL : PTRACE_CONT, t->tid, NULL, NULL);
+    (void)ptrace(stop == END_OF_CALL ? PTRACE_SYSCALL : PTRACE_CONT, t->tid, nullptr, nullptr);
     while (!is_live_thread(watchdog_wait(t, -1, &status))) { /* an orphan that had ended */
     }
     if (!WIFSTOPPED(status))

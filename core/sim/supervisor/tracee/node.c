@@ -21,7 +21,7 @@ void node_fail(enum ending code, const char *format, ...)
 
 void *node_need(void *memory)
 {
-  if (memory == NULL)
+  if (memory == nullptr)
     node_fail(ENDING_ENGINE, "ran out of memory");
   return memory;
 }
@@ -68,20 +68,20 @@ struct thread *node_thread(int id)
   for (int i = 0; i < node.thread_count; i++)
     if (node.threads[i]->id == id)
       return node.threads[i];
-  return NULL;
+  return nullptr;
 }
 
 struct process *node_process(int id)
 {
-  for (struct process *p = node.processes; p != NULL; p = p->next)
+  for (struct process *p = node.processes; p != nullptr; p = p->next)
     if (p->id == id)
-      return !p->has_ended || p->parent != NULL ? p : NULL;
-  return NULL;
+      return !p->has_ended || p->parent != nullptr ? p : nullptr;
+  return nullptr;
 }
 
 int node_id_of(pid_t pid)
 {
-  for (const struct process *p = node.processes; p != NULL; p = p->next)
+  for (const struct process *p = node.processes; p != nullptr; p = p->next)
     if (p->pid == pid)
       return p->id;
   return 0;

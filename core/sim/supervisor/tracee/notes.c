@@ -51,7 +51,7 @@ void notes_add(enum turn_note kind, const char *text)
 void notes_add_once(enum turn_note kind, const char *text)
 {
   const uint64_t key = key_of(kind, text);
-  if (counts[kind] == MAX_OF_A_KIND || map_get(&told, key) != NULL ||
+  if (counts[kind] == MAX_OF_A_KIND || map_get(&told, key) != nullptr ||
       map_set(&told, key, &told) != 0)
     return;
   counts[kind]++;

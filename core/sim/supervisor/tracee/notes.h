@@ -23,7 +23,7 @@ void notes_add_once(enum turn_note kind, const char *text);
 
 /* Warns of a refusal, and returns -error. The text follows "it", as in "called mknod". With an
  * error of 0 the warning stays, even if the program survives. */
-__attribute__((format(printf, 2, 3))) int notes_refuse(int error, const char *format, ...);
+[[gnu::format(printf, 2, 3)]] int notes_refuse(int error, const char *format, ...);
 
 /* Records that the program has begun to read its input. It has survived the refusals during its
  * start, so their warnings are withdrawn. */
@@ -31,8 +31,8 @@ void notes_reads_input(void);
 
 /* Remembers a silent refusal, and returns -error. `clue` is text that a program is likely to print
  * if it ends because of this refusal. */
-__attribute__((format(printf, 3, 4))) int notes_decline(int error, const char *clue,
-                                                        const char *format, ...);
+[[gnu::format(printf, 3, 4)]] int notes_decline(int error, const char *clue, const char *format,
+                                                ...);
 
 /* Call this when the program has ended. It warns of the latest silent refusal if `last_words`, the
  * program's last output, contains the clue of that refusal. */

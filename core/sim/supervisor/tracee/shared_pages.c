@@ -22,7 +22,7 @@ volatile struct clock *shared_pages_make(void)
 {
   shared_fd = memfd_create("hearsay-clock", MFD_CLOEXEC);
   if (shared_fd < 0 || ftruncate(shared_fd, PROCESSOR_SHARED_BYTES) != 0 ||
-      (shared = mmap(NULL, PROCESSOR_SHARED_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED, shared_fd,
+      (shared = mmap(nullptr, PROCESSOR_SHARED_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED, shared_fd,
                      0)) == MAP_FAILED)
     node_fail(ENDING_ENGINE, "could not be given a clock: %s", strerror(errno));
   /* The program inherits the traps. We keep them too, or each switch between us would write a
@@ -86,9 +86,9 @@ static void redirect_vdso(const struct thread *t, long vdso)
 static void map_shared_pages(struct thread *t)
 {
   const long entry = processor_next_instruction(t), path_at = processor_stack(t) - 256;
-  const long text = ptrace(PTRACE_PEEKTEXT, t->tid, entry, NULL);
+  const long text = ptrace(PTRACE_PEEKTEXT, t->tid, entry, nullptr);
   const long all = PROT_READ | PROT_WRITE | PROT_EXEC;
-  char path[64] = {0};
+  char path[64] = {};
   (void)snprintf(path, sizeof path, "/proc/%d/fd/%d", (int)getpid(), shared_fd);
   (void)ptrace(PTRACE_POKETEXT, t->tid, entry, processor_call_and_break());
   (void)tracee_poke(t, path_at, path, sizeof path);

@@ -39,7 +39,7 @@ int tracee_peek_string(const struct thread *t, long address, char *to, size_t ro
     n = n < room - have ? n : room - have;
     if (tracee_peek(t, address + (long)have, to + have, n) != 0)
       return -EFAULT;
-    if (memchr(to + have, '\0', n) != NULL)
+    if (memchr(to + have, '\0', n) != nullptr)
       return 0;
   }
   return -ENAMETOOLONG;
@@ -78,7 +78,7 @@ char *tracee_fact(const struct thread *t, const char *name, char *to)
 uint64_t tracee_number(const char *text, const char *label, int base)
 {
   const char *at = strstr(text, label);
-  return at != NULL ? strtoull(at + strlen(label), NULL, base) : 0;
+  return at != nullptr ? strtoull(at + strlen(label), nullptr, base) : 0;
 }
 
 /* A line is "start-end rwxp offset major:minor inode path". */
@@ -108,9 +108,10 @@ int tracee_visit_mappings(const struct process *p, int (*visit)(const struct map
   int result = 0;
   (void)snprintf(line, sizeof line, "/proc/%d/maps", (int)p->pid);
   FILE *maps = fopen(line, "re");
-  if (maps == NULL)
+  if (maps == nullptr)
     return 0;
-  while (result == 0 && fgets(line, sizeof line, maps) != NULL && strchr(line, '\n') != NULL) {
+  while (result == 0 && fgets(line, sizeof line, maps) != nullptr &&
+         strchr(line, '\n') != nullptr) {
     const struct mapping m = parse_mapping(line);
     result = visit(&m, ctx);
   }
@@ -124,11 +125,11 @@ int tracee_visit_fds(const struct process *p, int (*visit)(int fd, void *ctx), v
   int result = 0;
   (void)snprintf(path, sizeof path, "/proc/%d/fd", (int)p->pid);
   DIR *fds = opendir(path);
-  if (fds == NULL)
+  if (fds == nullptr)
     return 0;
-  for (const struct dirent *e; result == 0 && (e = readdir(fds)) != NULL;)
+  for (const struct dirent *e; result == 0 && (e = readdir(fds)) != nullptr;)
     if (e->d_name[0] != '.')
-      result = visit((int)strtol(e->d_name, NULL, 10), ctx);
+      result = visit((int)strtol(e->d_name, nullptr, 10), ctx);
   (void)closedir(fds);
   return result;
 }

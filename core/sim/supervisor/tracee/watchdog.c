@@ -30,8 +30,8 @@ void watchdog_start(const char *(*name_of_call)(long number))
   const struct sigaction action = {.sa_handler = on_tick};
   const struct itimerval ticks = {{0, TICK_US}, {0, TICK_US}};
   call_name = name_of_call;
-  (void)sigaction(SIGALRM, &action, NULL);
-  (void)setitimer(ITIMER_REAL, &ticks, NULL);
+  (void)sigaction(SIGALRM, &action, nullptr);
+  (void)setitimer(ITIMER_REAL, &ticks, nullptr);
 }
 
 /* Asks the kernel directly: the C library would read the processor's clock, which is trapped. */
@@ -49,7 +49,7 @@ static int64_t processor_time(const struct process *p)
 static int is_asleep(const struct thread *t)
 {
   char text[TRACEE_FACT_BYTES];
-  return strstr(tracee_fact(t, "status", text), "\nState:\tS") != NULL;
+  return strstr(tracee_fact(t, "status", text), "\nState:\tS") != nullptr;
 }
 
 static const char *name_of(const struct thread *t, char *text)
@@ -91,6 +91,6 @@ pid_t watchdog_wait(struct thread *t, pid_t which, int *status)
       node_fail(ENDING_BLOCKED_CALL,
                 "blocked in the system call %s, which cannot wait in virtual time, in its thread "
                 "\"%s\"",
-                call_name(strtol(tracee_fact(t, "syscall", call), NULL, 10)), name_of(t, name));
+                call_name(strtol(tracee_fact(t, "syscall", call), nullptr, 10)), name_of(t, name));
   }
 }

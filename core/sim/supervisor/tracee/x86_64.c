@@ -57,10 +57,10 @@ static const struct old_call {
   {SYS_lchown, SYS_fchownat, {HERE, A, B, C, AT_SYMLINK_NOFOLLOW}},
   {SYS_epoll_wait, SYS_epoll_pwait, {A, B, C, D}},
   {SYS_dup2, SYS_dup3, {A, B}},
-  {SYS_pause, SYS_rt_sigsuspend, {0}},
-  {SYS_getpgrp, SYS_getpgid, {0}},
+  {SYS_pause, SYS_rt_sigsuspend, {}},
+  {SYS_getpgrp, SYS_getpgid, {}},
   {SYS_signalfd, SYS_signalfd4, {A, B, C}},
-  {SYS_inotify_init, SYS_inotify_init1, {0}},
+  {SYS_inotify_init, SYS_inotify_init1, {}},
   /* The handlers of these look at is_old. */
   {SYS_poll, SYS_ppoll, {A, B, C}},                /* with milliseconds */
   {SYS_select, SYS_pselect6, {A, B, C, D, E}},     /* with a struct timeval */
@@ -77,7 +77,7 @@ static const struct old_call *find_old(long number)
   for (size_t i = 0; i < COUNT(old_calls); i++)
     if (old_calls[i].number == number)
       return &old_calls[i];
-  return NULL;
+  return nullptr;
 }
 
 uint32_t processor_architecture(void)
@@ -88,20 +88,20 @@ uint32_t processor_architecture(void)
 long processor_successor(long number)
 {
   const struct old_call *old = find_old(number);
-  return old != NULL ? old->successor : number;
+  return old != nullptr ? old->successor : number;
 }
 
 void processor_read_call(struct thread *t)
 {
   struct user_regs_struct *r = &t->registers;
-  (void)ptrace(PTRACE_GETREGS, t->tid, NULL, r);
+  (void)ptrace(PTRACE_GETREGS, t->tid, nullptr, r);
   const long args[6] = {(long)r->rdi, (long)r->rsi, (long)r->rdx,
                         (long)r->r10, (long)r->r8,  (long)r->r9};
   const struct old_call *old = find_old((long)r->orig_rax);
-  t->is_old = old != NULL;
-  t->number = old != NULL ? old->successor : (long)r->orig_rax;
+  t->is_old = old != nullptr;
+  t->number = old != nullptr ? old->successor : (long)r->orig_rax;
   for (int i = 0; i < 6; i++)
-    if (old == NULL)
+    if (old == nullptr)
       t->args[i] = args[i];
     else
       t->args[i] = old->args[i] >= A ? args[old->args[i] - A] : old->args[i];
@@ -117,7 +117,7 @@ void processor_set_call(const struct thread *t, long number, const long args[6])
   r.r10 = (uint64_t)args[3];
   r.r8 = (uint64_t)args[4];
   r.r9 = (uint64_t)args[5];
-  (void)ptrace(PTRACE_SETREGS, t->tid, NULL, &r);
+  (void)ptrace(PTRACE_SETREGS, t->tid, nullptr, &r);
 }
 
 void processor_repeat_call(const struct thread *t)
@@ -126,12 +126,12 @@ void processor_repeat_call(const struct thread *t)
   r.rip -= SYSCALL_BYTES;
   r.rax = r.orig_rax;
   r.orig_rax = UINT64_MAX;
-  (void)ptrace(PTRACE_SETREGS, t->tid, NULL, &r);
+  (void)ptrace(PTRACE_SETREGS, t->tid, nullptr, &r);
 }
 
 long processor_result(const struct thread *t)
 {
-  return ptrace(PTRACE_PEEKUSER, t->tid, offsetof(struct user_regs_struct, rax), NULL);
+  return ptrace(PTRACE_PEEKUSER, t->tid, offsetof(struct user_regs_struct, rax), nullptr);
 }
 
 void processor_answer(struct thread *t, long result)
@@ -140,13 +140,13 @@ void processor_answer(struct thread *t, long result)
     /* Skip the call; after a call has run, a restart needs orig_rax. */
     t->registers.orig_rax = UINT64_MAX;
   t->registers.rax = (uint64_t)result;
-  (void)ptrace(PTRACE_SETREGS, t->tid, NULL, &t->registers);
+  (void)ptrace(PTRACE_SETREGS, t->tid, nullptr, &t->registers);
 }
 
 uint64_t processor_hash_registers(const struct thread *t)
 {
-  struct user_regs_struct r = {0};
-  (void)ptrace(PTRACE_GETREGS, t->tid, NULL, &r);
+  struct user_regs_struct r = {};
+  (void)ptrace(PTRACE_GETREGS, t->tid, nullptr, &r);
   return hash_bytes(&r, sizeof r, 0);
 }
 
@@ -155,7 +155,7 @@ uint64_t processor_hash_vectors(const struct thread *t)
   static char state[16 << 10];
   struct iovec room = {state, sizeof state};
   if (ptrace(PTRACE_GETREGSET, t->tid, (long)NT_X86_XSTATE, &room) != 0)
-    (void)ptrace(PTRACE_GETFPREGS, t->tid, NULL, state);
+    (void)ptrace(PTRACE_GETFPREGS, t->tid, nullptr, state);
   return hash_bytes(state, sizeof state, 0);
 }
 
@@ -421,7 +421,7 @@ __asm__(".pushsection .rodata\n"
         ".org guest_start+1024\n" /* fails if the code reaches FIRST_STUB */
         ".popsection\n");
 
-#define GUEST __attribute__((visibility("hidden"))) extern const char
+#define GUEST [[gnu::visibility("hidden")]] extern const char
 GUEST guest_start[], guest_clock_gettime[], guest_clock_getres[], guest_gettimeofday[],
   guest_time[], guest_getcpu[], guest_getrandom[], guest_shortcut[], guest_after_call[],
   guest_end[];
@@ -494,7 +494,7 @@ static void put_jump(unsigned char *at, long distance)
  * 0 if the page is full. */
 static long place_stub(char *shared, const unsigned char *moved, size_t count, long call)
 {
-  unsigned char stub[STUB_BYTES] = {0};
+  unsigned char stub[STUB_BYTES] = {};
   memcpy(stub, moved, count);
   stub[count] = 0x48; /* movabs $call, %rcx */
   stub[count + 1] = 0xb9;
@@ -564,10 +564,10 @@ static void hide_vendors(const struct thread *t, long start, size_t count)
   char *code = node_need(malloc(count));
   const size_t end = tracee_peek(t, start, code, count) == 0 ? count : 0;
   for (size_t i = 0; i < COUNT(checks); i++)
-    for (char *at = code; (at = memmem(at, end - (size_t)(at - code), checks[i], 4)) != NULL;
+    for (char *at = code; (at = memmem(at, end - (size_t)(at - code), checks[i], 4)) != nullptr;
          at++) {
       const long address = start + (at - code);
-      const long word = ptrace(PTRACE_PEEKTEXT, t->tid, address, NULL);
+      const long word = ptrace(PTRACE_PEEKTEXT, t->tid, address, nullptr);
       (void)ptrace(PTRACE_POKETEXT, t->tid, address, word ^ 1);
     }
   free(code);
@@ -575,7 +575,7 @@ static void hide_vendors(const struct thread *t, long start, size_t count)
 
 static int hide_in_library(const struct mapping *m, void *thread)
 {
-  if (m->is_executable && strstr(m->path, "/libstdc++.so") != NULL)
+  if (m->is_executable && strstr(m->path, "/libstdc++.so") != nullptr)
     hide_vendors(*(const struct thread **)thread, m->start, (size_t)(m->end - m->start));
   return 0;
 }
@@ -626,7 +626,7 @@ int processor_emulate(struct thread *t)
 {
   struct user_regs_struct *r = &t->registers;
   unsigned char code[3];
-  (void)ptrace(PTRACE_GETREGS, t->tid, NULL, r);
+  (void)ptrace(PTRACE_GETREGS, t->tid, nullptr, r);
   if (tracee_peek(t, (long)r->rip, code, sizeof code) != 0 || code[0] != 0x0f)
     return 0;
   if (code[1] == 0x31) {
@@ -641,6 +641,6 @@ int processor_emulate(struct thread *t)
     return 0;
   }
   r->rip += 2;
-  (void)ptrace(PTRACE_SETREGS, t->tid, NULL, r);
+  (void)ptrace(PTRACE_SETREGS, t->tid, nullptr, r);
   return 1;
 }
