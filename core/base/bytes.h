@@ -60,15 +60,15 @@ void bytes_free(struct bytes *b);
 
 /* Makes room for `extra` more bytes behind the length. Returns 0, or -1 on out of memory, and then
  * the buffer is unchanged. Amortised O(1) a byte. */
-int bytes_grow(struct bytes *b, size_t extra);
+[[nodiscard]] int bytes_grow(struct bytes *b, size_t extra);
 
-static inline int bytes_reserve(struct bytes *b, size_t extra)
+[[nodiscard]] static inline int bytes_reserve(struct bytes *b, size_t extra)
 {
   return extra <= b->capacity - b->length ? 0 : bytes_grow(b, extra);
 }
 
 /* Appends bytes. Returns 0; or -1 on out of memory, and then the buffer is unchanged. */
-ALWAYS_INLINE int bytes_append(struct bytes *b, const void *data, size_t length)
+[[nodiscard]] ALWAYS_INLINE int bytes_append(struct bytes *b, const void *data, size_t length)
 {
   if (bytes_reserve(b, length) != 0)
     return -1;
@@ -78,12 +78,12 @@ ALWAYS_INLINE int bytes_append(struct bytes *b, const void *data, size_t length)
   return 0;
 }
 
-ALWAYS_INLINE int bytes_append_slice(struct bytes *b, struct slice s)
+[[nodiscard]] ALWAYS_INLINE int bytes_append_slice(struct bytes *b, struct slice s)
 {
   return bytes_append(b, s.data, s.length);
 }
 
-static inline int bytes_append_byte(struct bytes *b, char c)
+[[nodiscard]] static inline int bytes_append_byte(struct bytes *b, char c)
 {
   if (b->length == b->capacity && bytes_grow(b, 1) != 0)
     return -1;

@@ -10,7 +10,7 @@
 #include "base/bytes.h"
 
 /* Appends the packed form of `plain` to `out`. Returns 0, or -1 on out of memory. */
-int lz_pack(struct slice plain, struct bytes *out);
+[[nodiscard]] int lz_pack(struct slice plain, struct bytes *out);
 
 /* Unpacks data into `out`. `size_bytes` is the size of the original. It does not validate `packed`,
  * so use it only for data that the build has made. */

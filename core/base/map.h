@@ -19,7 +19,7 @@ void map_free(struct map *m);
 
 /* Sets key to a value that is not NULL. Returns 0, or -1 on out of memory, and then the map is
  * unchanged. O(1) amortised. */
-int map_set(struct map *m, uint64_t key, void *value);
+[[nodiscard]] int map_set(struct map *m, uint64_t key, void *value);
 
 /* The value, or NULL. O(1). */
 void *map_get(const struct map *m, uint64_t key);

@@ -34,7 +34,7 @@ void system_end_with_parent(void);
 
 /* Keeps this thread on the processor that it has, until system_roam. Returns its number; or -1 on
  * other systems than Linux. Threads and processes that start meanwhile inherit the limit. */
-int system_stay(void);
+[[nodiscard]] int system_stay(void);
 void system_roam(void);
 
 /* How many processors this thread may use, at least 1. system_stay does not lower the count. */

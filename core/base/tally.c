@@ -16,7 +16,7 @@ void tally_add(struct tally *t, struct slice name, int number, uint64_t count)
   row = calloc(1, sizeof *row + name.length + 1);
   if (row == nullptr || map_set(&t->rows, key, row) != 0) {
     free(row);
-    t->is_incomplete = 1;
+    t->is_incomplete = true;
     return;
   }
   row->count = count;

@@ -16,8 +16,8 @@ struct tally_row {
 /* A zero-initialised tally is empty. */
 struct tally {
   struct tally_row *first, *last;
-  struct map rows;   /* by the hash of name and number */
-  int is_incomplete; /* a count was lost for lack of memory */
+  struct map rows;    /* by the hash of name and number */
+  bool is_incomplete; /* a count was lost for lack of memory */
 };
 
 /* Adds to the count of a name and a number, such as a file and a line. O(length of the name). */

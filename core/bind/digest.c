@@ -88,7 +88,7 @@ static int of_value(lua_State *L)
   struct error e;
   const lua_Integer room = luaL_optinteger(L, 2, -1);
   lua_settop(L, 1);
-  const int is_large = room >= 0 && room_after(L, room) < 0;
+  const bool is_large = room >= 0 && room_after(L, room) < 0;
   if (is_large || value_push_text(L, 1, VALUE_SORTED_KEYS | VALUE_WIDE, &e) != 0) {
     lua_pushnil(L);
     if (is_large)

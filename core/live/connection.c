@@ -94,8 +94,8 @@ static natsStatus attach(void **self, void *loop, natsConnection *nats, natsSock
   /* A child's copy of the socket would keep our subscriptions after we have closed it. */
   (void)fcntl(fd, F_SETFD, FD_CLOEXEC);
   *self = c;
-  c->wants_to_write = 0; /* the library takes a write of no bytes for a closed socket */
-  c->is_detached = 0;
+  c->wants_to_write = false; /* the library takes a write of no bytes for a closed socket */
+  c->is_detached = false;
   c->socket = fd;
   c->fd = fd;
   return NATS_OK;
@@ -120,7 +120,7 @@ static natsStatus detach(void *self)
 {
   struct connection *c = self;
   c->fd = -1;
-  c->is_detached = 1;
+  c->is_detached = true;
   return NATS_OK;
 }
 
@@ -220,7 +220,7 @@ static void close_messages(struct connection *c)
   natsConnection_Destroy(c->messages);
   c->messages = nullptr;
   c->fd = -1;
-  c->is_detached = 0;
+  c->is_detached = false;
 }
 
 /* NATS_SYS_ERROR is a name that does not resolve, as early in a boot. */
@@ -500,7 +500,7 @@ static int subscribe(lua_State *L)
   struct connection *c = check(L);
   struct subscription *earlier = find_subscription(c, luaL_checkstring(L, 2));
   if (earlier != nullptr && earlier->has_ended) {
-    earlier->has_ended = 0;
+    earlier->has_ended = false;
     const natsStatus status = c->fd < 0 ? NATS_OK : listen_to(c, earlier);
     earlier->has_ended = status != NATS_OK;
     return connection_push_result(L, earlier->subject, status);
@@ -524,7 +524,7 @@ static int unsubscribe(lua_State *L)
     return luaL_argerror(L, 2, "expected the subject of a subscription");
   natsSubscription_Destroy(s->current);
   s->current = nullptr;
-  s->has_ended = 1;
+  s->has_ended = true;
   return 0;
 }
 

@@ -16,7 +16,7 @@ enum { SUBSCRIPTIONS_MAX = 8 };
 struct subscription {
   const char *subject, *group; /* group may be NULL */
   natsSubscription *current;   /* NULL while there is no server */
-  int has_ended;
+  bool has_ended;
 };
 
 /* The strings are kept alive by a table, which is the userdata's user value. */
@@ -32,8 +32,8 @@ struct connection {
   int subscription_count;
   natsSock socket; /* the socket of `messages`; -1 once it is closed */
   _Atomic int fd;  /* the socket while it is polled, or -1 while there is no server */
-  _Atomic int wants_to_write;
-  _Atomic int is_detached; /* the library has closed `messages` */
+  _Atomic bool wants_to_write;
+  _Atomic bool is_detached; /* the library has closed `messages` */
 
   int64_t openings; /* how often both halves have been opened */
   int64_t heard_us; /* when `messages` last had something to read */

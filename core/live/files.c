@@ -78,7 +78,7 @@ static int make_folder(lua_State *L)
 }
 
 /* Returns whether the name is anything but a tree of empty folders. An unreadable one may be. */
-static int is_filled(int parent_fd, const char *name, int depth)
+static bool is_filled(int parent_fd, const char *name, int depth)
 {
   const int fd = openat(parent_fd, name, O_RDONLY | O_DIRECTORY | O_CLOEXEC | O_NONBLOCK);
   if (fd < 0)
@@ -86,9 +86,9 @@ static int is_filled(int parent_fd, const char *name, int depth)
   DIR *folder = depth < MAX_DEPTH ? fdopendir(fd) : nullptr;
   if (folder == nullptr) {
     (void)close(fd);
-    return 1;
+    return true;
   }
-  int has_file = 0;
+  bool has_file = false;
   for (const struct dirent *entry; !has_file && (entry = readdir(folder)) != nullptr;)
     if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0)
       has_file = is_filled(fd, entry->d_name, depth + 1);
@@ -111,7 +111,7 @@ static int try_lock(int fd)
   return flock(fd, LOCK_EX | LOCK_NB) == 0 || errno != EWOULDBLOCK;
 }
 
-static int is_named(int fd, const char *path)
+static bool is_named(int fd, const char *path)
 {
   struct stat opened, named;
   return fstat(fd, &opened) == 0 && stat(path, &named) == 0 && opened.st_dev == named.st_dev &&

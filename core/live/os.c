@@ -12,18 +12,18 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
-static _Atomic int has_term, has_int, has_usr1, has_hup;
+static _Atomic bool has_term, has_int, has_usr1, has_hup;
 
 static void take_note(int number)
 {
   if (number == SIGTERM)
-    has_term = 1;
+    has_term = true;
   else if (number == SIGINT)
-    has_int = 1;
+    has_int = true;
   else if (number == SIGHUP)
-    has_hup = 1;
+    has_hup = true;
   else
-    has_usr1 = 1;
+    has_usr1 = true;
 }
 
 static void catch_signal(int number)

@@ -26,16 +26,16 @@ static const char *host_of(const char *url)
 }
 
 /* Returns whether a user would expect encryption from this URL's scheme. */
-static int has_secure_scheme(const char *url)
+static bool has_secure_scheme(const char *url)
 {
   static const char *const ENDINGS[] = {"tls://", "ssl://", "wss://", "https://", "natss://"};
   const size_t length = (size_t)(after_scheme(url) - url);
   for (size_t i = 0; i < sizeof ENDINGS / sizeof *ENDINGS; i++) {
     const size_t ending = strlen(ENDINGS[i]);
     if (length >= ending && strncasecmp(url + length - ending, ENDINGS[i], ending) == 0)
-      return 1;
+      return true;
   }
-  return 0;
+  return false;
 }
 
 /* The library ignores a URL's scheme, and by default uses TLS only if the server asks for it. */
@@ -47,7 +47,7 @@ int servers_require_tls(const struct servers *servers)
   return servers->authorities != nullptr;
 }
 
-static int is_advertised(const struct servers *servers)
+static bool is_advertised(const struct servers *servers)
 {
   return servers->current >= servers->given_count;
 }
@@ -89,7 +89,7 @@ static natsStatus set_login(natsOptions *options, struct slice login)
   escape((struct slice){login.data, user_length}, user);
   if (colon != nullptr)
     escape((struct slice){colon + 1, login.length - user_length - 1}, password);
-  const int has_password = password[0] != '\0';
+  const bool has_password = password[0] != '\0';
   const natsStatus s = natsOptions_SetUserInfo(options, has_password ? user : nullptr,
                                                has_password ? password : nullptr);
   if (s != NATS_OK)
@@ -100,7 +100,7 @@ static natsStatus set_login(natsOptions *options, struct slice login)
 /* Returns whether the server has closed the socket during the TLS handshake. The library reports
  * only OpenSSL's reason, as text, and for a reset connection that reason is "(null)". A server at
  * max_connections first sends its error in plain text, which OpenSSL takes for a wrong version. */
-static int has_hung_up(void)
+static bool has_hung_up(void)
 {
   const char *why = nats_GetLastError(nullptr);
   return why != nullptr && (strstr(why, "unexpected eof") != nullptr ||
@@ -195,12 +195,12 @@ void servers_advance(struct servers *servers)
   servers->current = (servers->current + 1) % servers_count(servers);
 }
 
-static int is_given(const struct servers *servers, const char *url)
+static bool is_given(const struct servers *servers, const char *url)
 {
   for (int i = 0; i < servers->given_count; i++)
     if (strcmp(host_of(servers->given[i]), host_of(url)) == 0)
-      return 1;
-  return 0;
+      return true;
+  return false;
 }
 
 void servers_learn(struct servers *servers, natsConnection *connection)

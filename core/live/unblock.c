@@ -40,7 +40,7 @@ static void *watch(void *unused)
 
 int unblock_start(void)
 {
-  static int is_started;
+  static bool is_started;
   struct sigaction action = {.sa_handler = do_nothing}; /* without SA_RESTART */
   pthread_t thread;
   if (is_started)

@@ -47,7 +47,7 @@ static const char *reached_limit(jsErrCode code)
 
 /* Returns whether a put has failed because another put came first. NATS 2.11 adds codes for an
  * earlier put that is still being replicated. */
-static int is_conflict(int code)
+static bool is_conflict(int code)
 {
   enum { SAME_ID_IN_FLIGHT = 10158, SAME_KEY_IN_FLIGHT = 10164 };
   return code == JSStreamWrongLastSequenceErr || code == SAME_ID_IN_FLIGHT ||
@@ -117,7 +117,7 @@ int values_put(lua_State *L)
   const char *key = luaL_checkstring(L, 2);
   struct slice value = bind_check_slice(L, 3);
   const lua_Integer revision = luaL_optinteger(L, 4, 0);
-  const int is_conditional = !lua_isnoneornil(L, 4), needs_id = lua_toboolean(L, 5);
+  const bool is_conditional = !lua_isnoneornil(L, 4), needs_id = lua_toboolean(L, 5);
   const char *subject = push_subject(L, key);
   jsPubAck *done = nullptr;
   jsPubOptions options;

@@ -62,7 +62,7 @@ static int print_entry(FILE *data, const char *name, struct slice content, struc
 
 /* Returns whether a file is a Lua module. The files of lua/types are not modules, since only
  * editors read them. */
-static int is_module(const char *path)
+static bool is_module(const char *path)
 {
   const char *extension = strrchr(path, '.');
   return strncmp(path, "lua/", strlen("lua/")) == 0 &&

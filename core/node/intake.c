@@ -8,7 +8,7 @@ enum {
 };
 
 /* Whether the memory has room for a request, if `used_bytes` of it are taken. */
-static int has_room(const struct node *n, size_t used_bytes, size_t soft_bytes)
+static bool has_room(const struct node *n, size_t used_bytes, size_t soft_bytes)
 {
   return used_bytes <= soft_bytes &&
          used_bytes + REQUEST_COPIES * n->line.length <= limits_hard_memory_bytes(&n->limits);
@@ -17,18 +17,18 @@ static int has_room(const struct node *n, size_t used_bytes, size_t soft_bytes)
 /* Garbage does not count, but only a full collection tells it from live data. So that a node near
  * its limit does not collect for each request, a result holds for a while: "full" for ten times as
  * long as the collection took, and "not full" until the memory has grown by a sixteenth. */
-static int is_full(struct node *n, lua_State *L)
+static bool is_full(struct node *n, lua_State *L)
 {
   struct intake *in = &n->intake;
   const size_t soft_bytes = (size_t)n->limits.memory_bytes;
   const size_t used_bytes = state_data(L)->memory.used_bytes;
   if (in->is_forced_full)
-    return 1;
+    return true;
   if (has_room(n, used_bytes,
                in->collect_above_bytes > soft_bytes ? in->collect_above_bytes : soft_bytes))
-    return 0;
+    return false;
   if (n->now_us < in->full_until_us)
-    return 1;
+    return true;
   const int64_t began_us = node_turn_us(n);
   const size_t live_bytes = state_live_bytes(L);
   if (live_bytes > soft_bytes) {
@@ -40,7 +40,7 @@ static int is_full(struct node *n, lua_State *L)
   return !has_room(n, live_bytes, soft_bytes);
 }
 
-static int is_clients_request(const struct node *n, const struct task *t)
+static bool is_clients_request(const struct node *n, const struct task *t)
 {
   return task_serves_client(n) && t->message.msg_id.is_there && !t->is_retried;
 }
@@ -69,8 +69,9 @@ void intake_check(lua_State *L)
   struct task *t = n == nullptr ? nullptr : n->current;
   if (t == nullptr || t->may_add_data)
     return;
-  const int may_be_full = n->intake.is_forced_full || !has_room(n, state_data(L)->memory.used_bytes,
-                                                                (size_t)n->limits.memory_bytes);
+  const bool may_be_full =
+    n->intake.is_forced_full ||
+    !has_room(n, state_data(L)->memory.used_bytes, (size_t)n->limits.memory_bytes);
   if (may_be_full && is_clients_request(n, t) && is_full(n, L))
     refuse(n, L);
   t->may_add_data = 1;

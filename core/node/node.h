@@ -21,8 +21,8 @@ void node_free(struct node *n);
 
 /* Runs the script's main part, which declares the handlers. The words are its arguments. Returns 0,
  * or -1 with one line in `e` that has file and line number. */
-int node_load(struct node *n, const char *path, int word_count, char *const *words,
-              struct error *e);
+[[nodiscard]] int node_load(struct node *n, const char *path, int word_count, char *const *words,
+                            struct error *e);
 
 /* Handles one message, without its newline. */
 void node_receive(struct node *n, struct slice line);

@@ -8,7 +8,7 @@ int output_write_error(struct node *n, struct slice src, struct slice dest, int6
 {
   struct bytes body = {};
   n->out.length = 0;
-  const int has_failed =
+  const bool has_failed =
     bytes_format(&body, "{\"in_reply_to\":%lld,\"type\":\"error\",\"code\":%lld,\"text\":",
                  (long long)in_reply_to, (long long)code) != 0 ||
     json_write_any_string(&body, text) != 0 || bytes_append_byte(&body, '}') != 0 ||

@@ -8,18 +8,19 @@
 enum { ERROR_TEMPORARILY_UNAVAILABLE = 11, ERROR_MALFORMED_REQUEST = 12, ERROR_CRASH = 13 };
 
 /* Hands a line to the platform. Returns 0, or -1 on out of memory. */
-static inline int output_transmit(struct node *n, struct slice dest, struct slice line)
+[[nodiscard]] static inline int output_transmit(struct node *n, struct slice dest,
+                                                struct slice line)
 {
   if (n->trace != nullptr)
-    n->trace(n->trace_ctx, 1, line);
+    n->trace(n->trace_ctx, true, line);
   n->sent_count++;
   return n->platform.vtable->send(n->platform.ctx, dest, line);
 }
 
 /* Replaces the node's buffer `out` by the line of an error reply. Returns 0, or -1 on out of
  * memory. */
-int output_write_error(struct node *n, struct slice src, struct slice dest, int64_t in_reply_to,
-                       int64_t code, struct slice text);
+[[nodiscard]] int output_write_error(struct node *n, struct slice src, struct slice dest,
+                                     int64_t in_reply_to, int64_t code, struct slice text);
 
 /* Returns the text for an error reply about a failure that the script has not handled. On real
  * machines that is a fixed text, since `text` may have secrets and paths. The caller logs `text`. */

@@ -28,7 +28,7 @@ static struct slice trim(struct slice s)
   return s;
 }
 
-int statement_holds(const struct statement *s)
+bool statement_holds(const struct statement *s)
 {
   return !begins_with(s->value, SLICE("false")) && !begins_with(s->value, SLICE("False")) &&
          !slice_equal(s->value, SLICE("0"));
@@ -65,7 +65,7 @@ static struct slice without_zero_fraction(struct slice s)
   size_t dot = first;
   while (dot < s.length && s.data[dot] >= '0' && s.data[dot] <= '9')
     dot++;
-  const int is_whole = dot > first && slice_equal(after(s, dot), SLICE(".0"));
+  const bool is_whole = dot > first && slice_equal(after(s, dot), SLICE(".0"));
   return is_whole ? (struct slice){s.data, dot} : s;
 }
 
@@ -101,7 +101,7 @@ int statement_read(struct statement *s, struct slice line)
 
 struct diagnostic statement_receive(struct slice line)
 {
-  struct diagnostic d = {.has_text = 1, .text = {line, SLICE("")}};
+  struct diagnostic d = {.has_text = true, .text = {line, SLICE("")}};
   if (slice_find(line, SLICE(MARKER)) == line.length)
     return d;
   const size_t text = slice_find(line, SLICE(SEPARATOR MARKER));
@@ -132,7 +132,7 @@ static int append_flat(struct bytes *to, struct slice text)
 
 int statement_write(const struct statement *s, struct bytes *to)
 {
-  const int has_failed =
+  const bool has_failed =
     append_flat(to, s->file) != 0 ||
     bytes_format(to, ":%d: " RECORD MARKER "%s ", s->line, statement_names[s->kind]) != 0 ||
     append_flat(to, s->subject) != 0 || bytes_append_slice(to, SLICE(SEPARATOR EQUALS)) != 0 ||

@@ -63,7 +63,7 @@ struct statement {
 };
 
 /* Returns whether the condition of an "always", "sometimes" or "serving" statement is true. */
-int statement_holds(const struct statement *s);
+bool statement_holds(const struct statement *s);
 
 /* Finds a statement in a plain line. Returns 1 with `s` pointing into the line, or 0 if it has
  * none. */
@@ -71,7 +71,7 @@ int statement_read(struct statement *s, struct slice line);
 
 /* A parsed line of a process's stderr. Its slices point into that line. */
 struct diagnostic {
-  int has_statement, has_text; /* a plain line may have both */
+  bool has_statement, has_text; /* a plain line may have both */
   struct statement statement;
   struct slice text[2]; /* the two parts of the line around the byte that marks it as text */
 };
@@ -79,10 +79,10 @@ struct diagnostic {
 struct diagnostic statement_receive(struct slice line);
 
 /* Appends the record of a statement, without newline. Returns 0, or -1 on out of memory. */
-int statement_write(const struct statement *s, struct bytes *to);
+[[nodiscard]] int statement_write(const struct statement *s, struct bytes *to);
 
 /* Appends lines of a log, escaped so that statement_receive finds no statement in them. Returns 0,
  * or -1 on out of memory. */
-int statement_write_text(struct slice text, struct bytes *to);
+[[nodiscard]] int statement_write_text(struct slice text, struct bytes *to);
 
 #endif

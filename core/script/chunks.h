@@ -15,7 +15,8 @@ struct chunk {
 
 /* Loads a file, whose name for Lua is `name`. Pushes the function and returns LUA_OK; or pushes an
  * error and returns the status; or returns -1 when there is no such file. */
-int chunks_load(struct chunk **chunks, lua_State *L, const char *path, const char *name);
+[[nodiscard]] int chunks_load(struct chunk **chunks, lua_State *L, const char *path,
+                              const char *name);
 
 void chunks_free(struct chunk *chunks);
 

@@ -59,7 +59,7 @@ static const struct {
   {"call a table value", "for ", "Loop with: for key, value in pairs(t), or ipairs for a list"},
 };
 
-static const char *advice_for(const char *error, const char *line, int is_before_init)
+static const char *advice_for(const char *error, const char *line, bool is_before_init)
 {
   for (size_t i = 0; i < sizeof habits / sizeof *habits; i++)
     if (strstr(error, habits[i].error) != nullptr && strstr(line, habits[i].line) != nullptr)
@@ -94,7 +94,7 @@ static int read_line(const char *path, long number, struct error *line)
 
 /* Returns whether one of the last lines up to line `number` ends with "{" or ":", as the head of a
  * block does in C or Python. */
-static int has_foreign_block(const char *path, long number)
+static bool has_foreign_block(const char *path, long number)
 {
   enum { LINES = 20 };
   struct error line;
@@ -105,12 +105,12 @@ static int has_foreign_block(const char *path, long number)
     while (length > 1 && line.text[length - 1] == ' ')
       length--;
     if (line.text[length - 1] == '{' || line.text[length - 1] == ':')
-      return 1;
+      return true;
   }
-  return 0;
+  return false;
 }
 
-static void quote(const char *path, long number, const char *error, int is_before_init,
+static void quote(const char *path, long number, const char *error, bool is_before_init,
                   struct error *to)
 {
   struct error line;
@@ -141,7 +141,7 @@ int excerpt_find_call(lua_State *L, const char *error, lua_Debug *call)
 void excerpt_of_call(const lua_Debug *call, const char *error, struct error *to)
 {
   to->text[0] = '\0';
-  quote(call->source + 1, call->currentline, error, 0, to);
+  quote(call->source + 1, call->currentline, error, false, to);
 }
 
 /* Lua gives the place of a syntax error only as text, and shortens a long path there. The whole path
@@ -168,7 +168,7 @@ void excerpt_of_text(const char *error, struct error *to)
   if (at[strlen(end)] == ' ')
     at = strstr(at + 1, end);
   if (at != nullptr)
-    quote(path, strtol(at + strlen(end), nullptr, 10), error, 0, to);
+    quote(path, strtol(at + strlen(end), nullptr, 10), error, false, to);
 }
 
 void excerpt_of_load(lua_State *L, const char *error, struct error *to)
@@ -177,12 +177,12 @@ void excerpt_of_load(lua_State *L, const char *error, struct error *to)
   to->text[0] = '\0';
   /* Besides syntax errors, we quote a line only for these errors. Other errors are Hearsay's own
    * messages, and may be about the command line. */
-  const int is_of_code =
+  const bool is_of_code =
     strstr(error, "attempt to ") != nullptr || strstr(error, "undeclared global") != nullptr ||
     strstr(error, "bad argument") != nullptr || strstr(error, "table index is") != nullptr ||
     strstr(error, "lua/hearsay/") != nullptr;
   if (strstr(error, " near ") != nullptr)
     excerpt_of_text(error, to);
   else if (is_of_code && excerpt_find_call(L, error, &call))
-    quote(call.source + 1, call.currentline, error, 1, to);
+    quote(call.source + 1, call.currentline, error, true, to);
 }

@@ -22,7 +22,7 @@ lua_Debug frames_script_line(lua_State *L)
   return frames_line(L);
 }
 
-int frames_is_scripts(const lua_Debug *info)
+bool frames_is_scripts(const lua_Debug *info)
 {
   return info->source[0] == '@' && !chunks_is_library(info);
 }
@@ -40,7 +40,7 @@ int frames_find_script(lua_State *L, int level, lua_Debug *frame)
   return frames_script_level(L, level, frame) >= 0;
 }
 
-int frames_at_least(lua_State *L, int count)
+bool frames_at_least(lua_State *L, int count)
 {
   lua_Debug at;
   return lua_getstack(L, count - 1, &at);

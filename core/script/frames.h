@@ -15,7 +15,7 @@ lua_Debug frames_script_line(lua_State *L);
 
 /* Returns whether a function is defined in one of the user's files. `info` must come from
  * lua_getinfo with "S". */
-int frames_is_scripts(const lua_Debug *info);
+bool frames_is_scripts(const lua_Debug *info);
 
 /* Finds the innermost call of a function from the user's files, searching outwards from `level`,
  * and fills `frame` as lua_getinfo does with "Sl". Returns 1, or 0 if there is no such call. */
@@ -23,10 +23,10 @@ int frames_find_script(lua_State *L, int level, lua_Debug *frame);
 
 /* Searches as frames_find_script does, but returns the level of the call, or -1 if there is
  * none. */
-int frames_script_level(lua_State *L, int level, lua_Debug *frame);
+[[nodiscard]] int frames_script_level(lua_State *L, int level, lua_Debug *frame);
 
 /* Returns whether the stack has at least `count` calls. `count` must be at least 1. O(count). */
-int frames_at_least(lua_State *L, int count);
+bool frames_at_least(lua_State *L, int count);
 
 /* Returns the number of calls on the stack. */
 int frames_count(lua_State *L);

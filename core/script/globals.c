@@ -7,10 +7,10 @@
 #define FILES "hearsay.guarded" /* in the registry: a set of paths */
 
 /* Returns whether the registry's table of the name `table` has the key `key`. */
-static int has(lua_State *L, const char *table, const char *key)
+static bool has(lua_State *L, const char *table, const char *key)
 {
   luaL_getsubtable(L, LUA_REGISTRYINDEX, table);
-  const int is_there = lua_getfield(L, -1, key) != LUA_TNIL;
+  const bool is_there = lua_getfield(L, -1, key) != LUA_TNIL;
   lua_pop(L, 2);
   return is_there;
 }
@@ -18,13 +18,13 @@ static int has(lua_State *L, const char *table, const char *key)
 /* Returns whether `require` has loaded the file `path` under the module name that its path within
  * `folder` gives. A LuaRocks tree may be below that folder too, but its modules are loaded under
  * shorter names, so they do not match. */
-static int is_module_of(lua_State *L, const char *folder, const char *path)
+static bool is_module_of(lua_State *L, const char *folder, const char *path)
 {
   static const char *const ends[] = {".lua", "/init.lua"};
   const size_t start = strlen(folder) + 1, length = strlen(path);
   if (length < start || strncmp(path, folder, start - 1) != 0 || path[start - 1] != '/')
-    return 0;
-  int is_loaded = 0;
+    return false;
+  bool is_loaded = false;
   for (size_t i = 0; i < sizeof ends / sizeof *ends; i++) {
     const size_t end = strlen(ends[i]);
     if (length < start + end || strcmp(path + length - end, ends[i]) != 0)
@@ -38,11 +38,11 @@ static int is_module_of(lua_State *L, const char *folder, const char *path)
 
 /* Returns whether the caller of the running metamethod is the user's own code. The metamethod's
  * upvalue is the script's folder. */
-static int is_guarded(lua_State *L)
+static bool is_guarded(lua_State *L)
 {
   lua_Debug caller;
   if (!lua_getstack(L, 1, &caller) || !lua_getinfo(L, "S", &caller) || caller.source[0] != '@')
-    return 0;
+    return false;
   const char *path = caller.source + 1;
   return has(L, FILES, path) || is_module_of(L, lua_tostring(L, lua_upvalueindex(1)), path) ||
          is_module_of(L, ".", path);
@@ -50,14 +50,14 @@ static int is_guarded(lua_State *L)
 
 /* Returns whether the key at stack index 2 names a global of an older Lua or of LuaJIT. Portable
  * code tests for those globals, and defines them. */
-static int is_of_other_lua(lua_State *L)
+static bool is_of_other_lua(lua_State *L)
 {
   static const char *const names[] = {"bit",        "bit32",  "gcinfo",   "getfenv", "jit",
                                       "loadstring", "module", "newproxy", "setfenv", "unpack"};
   for (size_t i = 0; lua_type(L, 2) == LUA_TSTRING && i < sizeof names / sizeof *names; i++)
     if (strcmp(lua_tostring(L, 2), names[i]) == 0)
-      return 1;
-  return 0;
+      return true;
+  return false;
 }
 
 static int get(lua_State *L)

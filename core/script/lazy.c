@@ -65,7 +65,7 @@ void lazy_fill(lua_State *L, int index)
 {
   if (!lua_istable(L, index) || !lua_getmetatable(L, index))
     return;
-  const int is_lazy = lua_topointer(L, -1) == state_data(L)->lazy_mark.address;
+  const bool is_lazy = lua_topointer(L, -1) == state_data(L)->lazy_mark.address;
   lua_pop(L, 1);
   if (is_lazy)
     decode_into(L, lua_absindex(L, index));
@@ -81,7 +81,7 @@ void lazy_release(lua_State *L)
   lazy_fill(L, 1);
   if (!lua_getmetatable(L, 1))
     return;
-  const int is_marked = lua_topointer(L, -1) == state_data(L)->array_mark.address;
+  const bool is_marked = lua_topointer(L, -1) == state_data(L)->array_mark.address;
   lua_pop(L, 1);
   if (is_marked) {
     lua_pushnil(L);

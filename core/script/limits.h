@@ -27,6 +27,7 @@ static inline uint64_t limits_hard_memory_bytes(const struct limits *limits)
 
 /* Applies an option such as "--max-rpcs". The value may be NULL. Returns 1; 0 if the option is not
  * a limit; or -1 with `e` filled if the value is not a number in its range. */
-int limits_take(struct limits *l, const char *option, const char *value, struct error *e);
+[[nodiscard]] int limits_take(struct limits *l, const char *option, const char *value,
+                              struct error *e);
 
 #endif

@@ -19,7 +19,7 @@ enum { MAX_MISSING = 100 };
 int require_is_loading(lua_State *L)
 {
   lua_Debug frame;
-  int is_found = 0;
+  bool is_found = false;
   lua_pushglobaltable(L);
   lua_pushliteral(L, "require");
   lua_rawget(L, -2); // globals require
@@ -150,7 +150,7 @@ int require_search(lua_State *L)
     return 2;
   const struct bytes *folders = &state_data(L)->folders;
   struct state_modules *modules = state_data(L)->modules;
-  int is_found = 0;
+  bool is_found = false;
   for (size_t at = 0; !is_found && at < folders->length; at += strlen(folders->data + at) + 1)
     is_found = search_folder(L, folders->data + at, folders->data + at, place);
   if (modules == nullptr)
@@ -221,16 +221,16 @@ void require_add_folder(lua_State *L, const char *folder)
 }
 
 /* Returns whether `real_path`, which must have no symbolic links, is below `folder`. */
-static int is_below(const char *real_path, const char *folder)
+static bool is_below(const char *real_path, const char *folder)
 {
   char real_folder[PATH_MAX];
   if (realpath(folder, real_folder) == nullptr)
-    return 0;
+    return false;
   const size_t length = strlen(real_folder);
   return strncmp(real_path, real_folder, length) == 0 && (length == 1 || real_path[length] == '/');
 }
 
-int require_load_file(lua_State *L, const char *path, int skips_cache)
+int require_load_file(lua_State *L, const char *path, bool skips_cache)
 {
   const struct state_data *d = state_data(L);
   const char *extension = strrchr(path, '.');

@@ -23,6 +23,6 @@ void require_add_folder(lua_State *L, const char *folder);
  * returns 0 if there is no such file. Raises on a syntax error. In the sandbox, it also raises
  * unless the file is below the script's folder or the working folder, and it uses the cache
  * of chunks unless `skips_cache`. */
-int require_load_file(lua_State *L, const char *path, int skips_cache);
+int require_load_file(lua_State *L, const char *path, bool skips_cache);
 
 #endif

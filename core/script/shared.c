@@ -14,7 +14,7 @@ struct view {
   size_t skipped; /* the position of the item that a list omits, or SIZE_MAX if it omits none */
   /* Whether the view is a list. If the index is a list but the view is not, the view is an object
    * that maps each item to the list of all other items. */
-  int is_list;
+  bool is_list;
 };
 
 static const char view_name[] = "hearsay.view";
@@ -48,7 +48,7 @@ static void push_field(lua_State *L, int at, const struct json_item *item)
   if (lua_rawgeti(L, -1, (lua_Integer)item->place) == LUA_TNIL) {
     lua_pop(L, 1);
     if (v->index->is_list)
-      push_view(L, (struct view){v->index, item->place, 1});
+      push_view(L, (struct view){v->index, item->place, true});
     else if (state_data(L)->shared->decode(L, item->text, 0, &e) != 0) // cache value
       luaL_error(L, "%s", e.text);
     lua_pushvalue(L, -1);
@@ -79,12 +79,12 @@ static const struct view *view_of(lua_State *L, int index)
   return v;
 }
 
-int shared_is_view(lua_State *L, int index)
+bool shared_is_view(lua_State *L, int index)
 {
   return view_of(L, index) != nullptr;
 }
 
-int shared_is_list(lua_State *L, int index)
+bool shared_is_list(lua_State *L, int index)
 {
   const struct view *v = view_of(L, index);
   return v != nullptr && v->is_list;
@@ -187,7 +187,7 @@ static void push_view(lua_State *L, struct view view)
 
 /* --- making views ------------------------------------------------------------- */
 
-static int is_at_key(const struct json_reader *r, struct slice quoted)
+static bool is_at_key(const struct json_reader *r, struct slice quoted)
 {
   return r->key != nullptr && (size_t)(r->at - r->key) == quoted.length &&
          memcmp(r->key, quoted.data, quoted.length) == 0;
@@ -202,7 +202,7 @@ int shared_push(lua_State *L, struct json_reader *r)
   else if (is_at_key(r, SLICE("\"topology\":")))
     index = &s->topology;
   if (index == &s->topology && s->is_total && json_skip_text(r, SLICE(SHARED_TOTAL)))
-    push_view(L, (struct view){&s->ids, SIZE_MAX, 0});
+    push_view(L, (struct view){&s->ids, SIZE_MAX, false});
   else if (index != nullptr && json_index_skip(index, r) == 1)
     push_view(L, (struct view){index, SIZE_MAX, index->is_list});
   else
@@ -233,7 +233,7 @@ int shared_push_copy(lua_State *L, int index, struct slice left_out)
   if (list == nullptr)
     return 0;
   const struct json_item *item = json_index_find(list, left_out);
-  push_view(L, (struct view){list, item == nullptr ? SIZE_MAX : item->place, 1});
+  push_view(L, (struct view){list, item == nullptr ? SIZE_MAX : item->place, true});
   return 1;
 }
 

@@ -22,7 +22,7 @@ typedef int shared_decoder(lua_State *L, struct slice text, int flags, struct er
  * any node receives. */
 struct shared {
   struct json_index ids, topology;
-  int is_total; /* SHARED_TOTAL stands for the topology that links all ids */
+  bool is_total; /* SHARED_TOTAL stands for the topology that links all ids */
   shared_decoder *decode;
 };
 
@@ -37,10 +37,10 @@ void shared_open(lua_State *L, shared_decoder *decode);
 int shared_push(lua_State *L, struct json_reader *r);
 
 /* Returns whether the value at `index` is a view. */
-int shared_is_view(lua_State *L, int index);
+bool shared_is_view(lua_State *L, int index);
 
 /* Returns whether the value at `index` is a view of a list. */
-int shared_is_list(lua_State *L, int index);
+bool shared_is_list(lua_State *L, int index);
 
 /* If the value at `index` is a view, copies its contents into the table, which makes it an ordinary
  * table. Raises on out of memory. */

@@ -19,7 +19,7 @@ static int get_frame(lua_State *L, int level, lua_Debug *frame)
   return lua_getstack(L, level, frame) && lua_getinfo(L, "nSl", frame);
 }
 
-static int is_users(const lua_Debug *frame)
+static bool is_users(const lua_Debug *frame)
 {
   return frame->currentline > 0 && !chunks_is_library(frame);
 }
@@ -33,10 +33,10 @@ int slips_is_users_function(lua_State *L)
 
 /* Returns whether the value at the top of the stack lacks the field `name`. It calls no metamethod,
  * and returns 0 if it cannot tell. */
-static int lacks(lua_State *L, const char *name)
+static bool lacks(lua_State *L, const char *name)
 {
   const int top = lua_gettop(L);
-  int is_missing = 0;
+  bool is_missing = false;
   for (int i = 0; i < MAX_CLASSES && !lua_isfunction(L, -1) && !is_missing; i++) {
     luaL_checkstack(L, 4, nullptr);
     if (lua_istable(L, -1)) {
@@ -52,12 +52,12 @@ static int lacks(lua_State *L, const char *name)
 }
 
 /* Returns whether the value at the top of the stack is a module of the library. */
-static int is_module(lua_State *L)
+static bool is_module(lua_State *L)
 {
   const int value = lua_gettop(L);
-  int is_found = 0;
+  bool is_found = false;
   if (!lua_istable(L, value))
-    return 0;
+    return false;
   luaL_getsubtable(L, LUA_REGISTRYINDEX, LUA_LOADED_TABLE); // value loaded
   for (lua_pushnil(L); !is_found && lua_next(L, value + 1) != 0; lua_pop(L, 1))
     is_found = lua_rawequal(L, -1, value) && lua_type(L, -2) == LUA_TSTRING &&
@@ -69,9 +69,9 @@ static int is_module(lua_State *L)
 /* Returns whether a function's `self` argument, which is at the top of the stack, cannot be the
  * function's object. Any table may be right for a function like step(self), so a table counts as
  * wrong only where the user's code calls the library. */
-static int has_wrong_self(lua_State *L, const lua_Debug *callee, int is_users_call)
+static bool has_wrong_self(lua_State *L, const lua_Debug *callee, bool is_users_call)
 {
-  const int is_field = /* Lua has no name for object[key](..) */
+  const bool is_field = /* Lua has no name for object[key](..) */
     strcmp(callee->namewhat, "field") == 0 && strcmp(callee->name, "?") != 0;
   if (lua_istable(L, -1) || lua_type(L, -1) == LUA_TUSERDATA)
     return is_field && is_users_call && chunks_is_library(callee) && lacks(L, callee->name);
@@ -80,7 +80,7 @@ static int has_wrong_self(lua_State *L, const lua_Debug *callee, int is_users_ca
   return chunks_is_library(callee);
 }
 
-static enum slip slip_of(lua_State *L, const lua_Debug *callee, int is_users_call)
+static enum slip slip_of(lua_State *L, const lua_Debug *callee, bool is_users_call)
 {
   enum slip slip = NO_SLIP;
   const char *first = lua_getlocal(L, callee, 1); // value
@@ -113,7 +113,7 @@ static void push_place(lua_State *L, int level)
 }
 
 /* Returns whether the user's code has raised the error itself, by calling `error`. */
-static int is_deliberate(lua_State *L)
+static bool is_deliberate(lua_State *L)
 {
   lua_Debug raiser, caller;
   return get_frame(L, 1, &raiser) && strcmp(raiser.what, "C") == 0 && raiser.name != nullptr &&
@@ -161,16 +161,17 @@ static void explain_name(lua_State *L)
 {
   static const struct {
     const char *error, *advice;
-    int is_of_sandbox;
+    bool is_of_sandbox;
   } names[] = {
-    {"nil value (global 'unpack')", "Lua 5.4 has table.unpack", 0},
-    {"nil value (global 'loadstring')", "Lua 5.4 has load", 0},
-    {"nil value (global 'setfenv')", "Lua 5.4 has _ENV", 0},
-    {"nil value (global 'getfenv')", "Lua 5.4 has _ENV", 0},
-    {"nil value (global 'bit')", "Lua 5.4 has the operators & | ~ << >>", 0},
-    {"nil value (global 'bit32')", "Lua 5.4 has the operators & | ~ << >>", 0},
-    {"nil value (field 'stdout')", "io.stdout is the network, so use node.log or io.stderr", 1},
-    {"nil value (field 'stdin')", "the host reads io.stdin, and node.on handles its messages", 1},
+    {"nil value (global 'unpack')", "Lua 5.4 has table.unpack", false},
+    {"nil value (global 'loadstring')", "Lua 5.4 has load", false},
+    {"nil value (global 'setfenv')", "Lua 5.4 has _ENV", false},
+    {"nil value (global 'getfenv')", "Lua 5.4 has _ENV", false},
+    {"nil value (global 'bit')", "Lua 5.4 has the operators & | ~ << >>", false},
+    {"nil value (global 'bit32')", "Lua 5.4 has the operators & | ~ << >>", false},
+    {"nil value (field 'stdout')", "io.stdout is the network, so use node.log or io.stderr", true},
+    {"nil value (field 'stdin')", "the host reads io.stdin, and node.on handles its messages",
+     true},
   };
   const struct slice text = slice_of(lua_tostring(L, -1));
   for (size_t i = 0; i < sizeof names / sizeof *names; i++) {

@@ -30,7 +30,7 @@ void state_close(lua_State *L);
 
 /* Pushes a file of Lua source as a function and returns 0; or returns -1 with one line in `e` that
  * names file and line. Precompiled code is refused. */
-int state_load_file(lua_State *L, const char *path, struct error *e);
+[[nodiscard]] int state_load_file(lua_State *L, const char *path, struct error *e);
 
 /* Pushes a module. Raises. */
 void state_require(lua_State *L, const char *module);

@@ -41,7 +41,7 @@ void value_open(lua_State *L);
 
 /* Pushes the value of a JSON text and returns 0; or pushes nothing, fills `e` with the byte
  * position and the reason, and returns -1. Raises only on out of memory. */
-int value_decode(lua_State *L, struct slice text, int flags, struct error *e);
+[[nodiscard]] int value_decode(lua_State *L, struct slice text, int flags, struct error *e);
 
 enum { VALUE_USUAL_KEYS = 4 }; /* a decoded object begins with room for these */
 
@@ -61,7 +61,8 @@ struct value_message {
 
 /* Decodes a message, and pushes its src, dest and body in any order. The stack must be empty.
  * Returns 0, or -1 with `e` filled. Raises only on out of memory. */
-int value_decode_message(lua_State *L, struct slice line, struct value_message *m, struct error *e);
+[[nodiscard]] int value_decode_message(lua_State *L, struct slice line, struct value_message *m,
+                                       struct error *e);
 
 /* An empty buffer. It is valid until the next call of Lua. */
 struct bytes *value_scratch(lua_State *L);
@@ -69,15 +70,16 @@ struct bytes *value_scratch(lua_State *L);
 /* Appends the JSON text of the value at `index`. Returns 0; or -1 with the path of the bad value in
  * `e`, and then `out` is unchanged. Raises only on out of memory while it sorts keys or fills a
  * view (shared.h). */
-int value_encode(lua_State *L, int index, int flags, struct bytes *out, struct error *e);
+[[nodiscard]] int value_encode(lua_State *L, int index, int flags, struct bytes *out,
+                               struct error *e);
 
 /* Appends the text of a table that is the body of a message: it must have a string field "type".
  * Leaves out the field `reserved`, which the host writes. Returns as value_encode. */
-int value_encode_body(lua_State *L, int index, struct slice reserved, struct bytes *out,
-                      struct error *e);
+[[nodiscard]] int value_encode_body(lua_State *L, int index, struct slice reserved,
+                                    struct bytes *out, struct error *e);
 
 /* Pushes the JSON text of the value at `index` as a string. Returns as value_encode. */
-int value_push_text(lua_State *L, int index, int flags, struct error *e);
+[[nodiscard]] int value_push_text(lua_State *L, int index, int flags, struct error *e);
 
 /* Pushes the field of a table, without metamethods. Returns its type. */
 int value_field(lua_State *L, int index, const char *key);

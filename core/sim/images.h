@@ -6,11 +6,11 @@
 #include "base/bytes.h"
 
 /* Returns the descriptor of the file that is kept under `key`, or -1. */
-int images_find(struct slice key);
+[[nodiscard]] int images_find(struct slice key);
 
 /* Keeps a duplicate of `fd` under `key`, unless that key already has a file. Returns 0, or -1 with
  * errno. */
-int images_keep(struct slice key, int fd);
+[[nodiscard]] int images_keep(struct slice key, int fd);
 
 /* Closes all kept files. Call it only while no run is in progress. */
 void images_forget(void);

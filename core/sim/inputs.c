@@ -12,8 +12,8 @@ enum { SLOTS = 1 << 15, MAX_PROBES = 200 };
 
 struct input {
   int64_t stamp;
-  _Atomic int is_ignored;
-  _Atomic int has_changed; /* stays set, even if a newly created file is removed again */
+  _Atomic bool is_ignored;
+  _Atomic bool has_changed; /* stays set, even if a newly created file is removed again */
   char path[];
 };
 
@@ -71,24 +71,24 @@ void inputs_ignore(const char *path)
 {
   struct input *input = find_or_add(path);
   if (input != nullptr)
-    input->is_ignored = 1;
+    input->is_ignored = true;
 }
 
-static int is_wanted(struct input *input, int only_changed)
+static bool is_wanted(struct input *input, int only_changed)
 {
   if (input == nullptr || input->is_ignored)
-    return 0;
+    return false;
   if (only_changed && stamp_of(input->path) != input->stamp)
-    input->has_changed = 1;
+    input->has_changed = true;
   return !only_changed || input->has_changed;
 }
 
-int inputs_have_changed(void)
+bool inputs_have_changed(void)
 {
   for (size_t slot = 0; slot < SLOTS; slot++)
     if (is_wanted(slots[slot], 1))
-      return 1;
-  return 0;
+      return true;
+  return false;
 }
 
 int inputs_list(struct bytes *paths, int only_changed)

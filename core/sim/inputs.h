@@ -19,10 +19,10 @@ void inputs_ignore(const char *path);
 
 /* Returns whether any recorded file was written, created or removed since it was recorded.
  * O(files). */
-int inputs_have_changed(void);
+bool inputs_have_changed(void);
 
 /* Appends all recorded paths to `paths`, or only those of changed files. Each path ends with a zero
  * byte. Returns 0, or -1 on out of memory. */
-int inputs_list(struct bytes *paths, int only_changed);
+[[nodiscard]] int inputs_list(struct bytes *paths, int only_changed);
 
 #endif

@@ -18,7 +18,7 @@ static volatile sig_atomic_t is_terminated;
 static thread_local int64_t thread_deadline_us;
 static thread_local const _Atomic int *thread_flag;
 static thread_local struct condition {
-  int (*holds)(void);
+  bool (*holds)(void);
   int64_t next_test_us;
   int has_held;
 } thread_condition;
@@ -88,7 +88,7 @@ void interrupt_while(const _Atomic int *flag)
   thread_flag = flag;
 }
 
-void interrupt_when(int (*holds)(void))
+void interrupt_when(bool (*holds)(void))
 {
   thread_condition = (struct condition){.holds = holds};
 }

@@ -9,7 +9,7 @@
 void interrupt_watch(void);
 
 /* Takes back a ^C, for a prompt. Returns 0; or -1 if SIGTERM has come, which stays. */
-int interrupt_forget(void);
+[[nodiscard]] int interrupt_forget(void);
 
 /* Interrupts this thread from a time of CLOCK_MONOTONIC on. 0 takes that back. */
 void interrupt_at(int64_t deadline_us);
@@ -19,7 +19,7 @@ void interrupt_while(const _Atomic int *flag);
 
 /* Interrupts this thread once a condition holds, which it tests ten times a second. NULL takes that
  * back. */
-void interrupt_when(int (*holds)(void));
+void interrupt_when(bool (*holds)(void));
 
 /* Whether one of these signals has come, or this thread is interrupted. */
 int interrupt_came(void);

@@ -143,7 +143,7 @@ void member_end_turns(void);
 void member_stop_engine(void);
 
 /* Sends TURN_DUMP to a member of turns, and keeps its notes. Returns 0, or -1 with `e` filled. */
-int member_dump(struct member *m, const char *folder, struct error *e);
+[[nodiscard]] int member_dump(struct member *m, const char *folder, struct error *e);
 
 /* The in-process node behind a member; NULL when it does not run, or is a program. */
 struct node *member_node(const struct member *m);

@@ -25,6 +25,6 @@ struct sweep {
 
 /* Calls the function at the top of L with each number and its result, a string. Stops when that
  * function returns true, or at an interrupt, and then interrupts the threads. Returns 0, or -1 with an error pushed. */
-int sweep_run(const struct sweep *sweep, lua_State *L);
+[[nodiscard]] int sweep_run(const struct sweep *sweep, lua_State *L);
 
 #endif

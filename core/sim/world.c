@@ -382,10 +382,10 @@ int world_add_node(struct world *w, struct slice id, struct member_kind kind, in
   m->name = m->endpoint->name.data;
   m->next = w->members;
   w->members = m; /* the world owns it even if it fails to start */
-  m->endpoint->is_closed = 1;
+  m->endpoint->is_closed = true;
   /* A node stands still until init, the first message from a client. Maelstrom sends it at once, so
    * programs need not be ready to run without it. */
-  m->endpoint->is_waiting = 1;
+  m->endpoint->is_waiting = true;
   return world_start(m, e);
 }
 

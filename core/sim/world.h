@@ -104,8 +104,8 @@ void world_free(struct world *w);
  * a program; in real time words[0] is a program. Its arguments follow. Returns
  * 0, or -1 with `e` filled: what is wrong with the script or program, a name that is taken, or a
  * kind whose time, real or virtual, is not that of the world. */
-int world_add_node(struct world *w, struct slice id, struct member_kind kind, int word_count,
-                   char *const *words, struct error *e);
+[[nodiscard]] int world_add_node(struct world *w, struct slice id, struct member_kind kind,
+                                 int word_count, char *const *words, struct error *e);
 
 /* A node (sim/member.h), or NULL. */
 struct member *world_find(const struct world *w, struct slice id);
@@ -113,18 +113,18 @@ struct member *world_find(const struct world *w, struct slice id);
 /* Kills a node as a power failure would (sim/members/disk.h); a process gets SIGKILL. Messages to
  * it are dropped until it restarts, unless it is a server that keeps its power. Returns 0, or -1 if
  * it does not run. */
-int world_kill(struct member *m);
+[[nodiscard]] int world_kill(struct member *m);
 
 /* Cuts the power of a killed node. Only a program in virtual time has anything left to lose. */
 void world_power_off(struct member *m);
 
 /* Restarts a killed node, which has only its disk and needs an init. Returns 0, or -1 with `e`
  * filled if it runs already or its script fails. */
-int world_start(struct member *m, struct error *e);
+[[nodiscard]] int world_start(struct member *m, struct error *e);
 
 /* Pauses or resumes a node. Messages wait, and clocks continue. Returns 0, or -1 if it does not
  * run. */
-int world_pause(struct member *m, int is_paused);
+[[nodiscard]] int world_pause(struct member *m, int is_paused);
 
 /* The work so far: events, and the bytes of messages in units that cost about as much. It is the
  * same on every machine. */
@@ -137,7 +137,7 @@ uint64_t world_node_work(const struct world *w);
 /* Runs all events up to a time, or until one of them sets *stop. `stop` may be NULL. Returns 0; or
  * -1 with `e` filled after a fatal fault of a node, a livelock or an interrupt. Then all later
  * calls fail in the same way. */
-int world_run(struct world *w, int64_t until_us, const int *stop, struct error *e);
+[[nodiscard]] int world_run(struct world *w, int64_t until_us, const int *stop, struct error *e);
 
 /* --- for members -------------------------------------------------------- */
 
@@ -153,7 +153,7 @@ void world_take_diagnostics(struct member *m, struct slice line);
 
 /* Appends the line that is being delivered, as Maelstrom writes it: with its id in front. Returns
  * 0, or -1 on out of memory. */
-int world_number_line(const struct world *w, struct bytes *to, struct slice line);
+[[nodiscard]] int world_number_line(const struct world *w, struct bytes *to, struct slice line);
 
 /* Sends a line that a program wrote. As in Maelstrom, its src may be any name that exists. A line
  * that Maelstrom would refuse mutes the member. */
@@ -161,7 +161,7 @@ void world_take_line(struct member *m, struct slice line);
 
 /* Sends a line from a member to a name. Mutes the member if the name does not exist, or is a client
  * that has gone. Returns 0, or -1 on out of memory. */
-int world_send(struct member *m, struct slice dest, struct slice line);
+[[nodiscard]] int world_send(struct member *m, struct slice dest, struct slice line);
 
 /* Counts a call to a member's disk. */
 void world_take_disk_call(struct member *m, enum disk_call call, enum disk_outcome outcome,

@@ -16,7 +16,7 @@ static unsigned byte_at(const struct bytes *bits, size_t place)
   return place < bits->length ? (unsigned char)bits->data[place] : 0;
 }
 
-static int has_bit(const struct bytes *bits, size_t index)
+static bool has_bit(const struct bytes *bits, size_t index)
 {
   return (byte_at(bits, index / 8) >> index % 8 & 1) != 0;
 }
@@ -53,7 +53,7 @@ size_t backlog_bytes(const struct backlog *b)
 static int drop_except(struct backlog *b, size_t from, size_t to, const struct bytes *kept)
 {
   for (size_t i = from > b->first ? from : b->first; i < to;) {
-    const int is_whole_byte = i % 8 == 0 && to - i >= 8;
+    const bool is_whole_byte = i % 8 == 0 && to - i >= 8;
     const unsigned mask = is_whole_byte ? 0xffu : 1u << i % 8;
     if (set_bits(&b->dropped, (i - b->first) / 8, mask & ~byte_at(kept, i / 8)) != 0)
       return -1;
@@ -91,7 +91,7 @@ int backlog_take(const struct backlog *b, const struct seen *s, size_t max_bytes
     const size_t used = out->length - before + (*count > 0);
     const size_t room = used < max_bytes ? max_bytes - used : 0;
     size_t taken = 1;
-    const int is_behind_drops = (i - b->first) / 8 >= b->dropped.length;
+    const bool is_behind_drops = (i - b->first) / 8 >= b->dropped.length;
     const struct slice text =
       is_behind_drops ? seen_since_within(s, i, room, &taken) : seen_value(s, i);
     if (*count > 0 && text.length > room)
@@ -133,13 +133,13 @@ static int mark(struct backlog *b, const struct seen *s, uint64_t range, const u
   return m.result;
 }
 
-static int are_equal(const struct seen_summary *a, const struct seen_summary *b)
+static bool are_equal(const struct seen_summary *a, const struct seen_summary *b)
 {
   return a->count == b->count && a->sum == b->sum && a->check == b->check;
 }
 
 /* Returns whether `more` summarises the same values as `fewer`, plus exactly one other value. */
-static int has_one_more(const struct seen_summary *more, struct seen_summary fewer)
+static bool has_one_more(const struct seen_summary *more, struct seen_summary fewer)
 {
   seen_summary_add(&fewer, more->sum - fewer.sum);
   return are_equal(more, &fewer);
@@ -147,7 +147,7 @@ static int has_one_more(const struct seen_summary *more, struct seen_summary few
 
 /* Returns whether it is cheaper to send `shared` values that the peer may already have than to
  * search for `differences` values. */
-static int is_cheaper_to_send(const struct seen *s, uint64_t shared, uint64_t differences)
+static bool is_cheaper_to_send(const struct seen *s, uint64_t shared, uint64_t differences)
 {
   const uint64_t size = seen_since(s, 0).length / seen_count(s);
   return shared * size <= ROUND_TRIP_BYTES ||

@@ -35,7 +35,7 @@ void backlog_free(struct backlog *b);
 size_t backlog_bytes(const struct backlog *b);
 
 /* Drops the values with indexes in [from, to). Returns 0, or -1 on out of memory. */
-int backlog_drop(struct backlog *b, size_t from, size_t to);
+[[nodiscard]] int backlog_drop(struct backlog *b, size_t from, size_t to);
 
 /* Returns the first index at or after `from` that is not dropped. That index may be past the end of
  * the set. */
@@ -44,8 +44,8 @@ size_t backlog_next(const struct backlog *b, size_t from);
 /* Appends the values that the peer may lack, from index `*index` on, in the format of seen_since.
  * It takes as many as fit in `max_bytes`, but at least one if there is any. Advances `*index` past
  * the last value, and stores the number of values in `count`. Returns 0, or -1 on out of memory. */
-int backlog_take(const struct backlog *b, const struct seen *s, size_t max_bytes, size_t *index,
-                 struct bytes *out, size_t *count);
+[[nodiscard]] int backlog_take(const struct backlog *b, const struct seen *s, size_t max_bytes,
+                               size_t *index, struct bytes *out, size_t *count);
 
 /* Begins a comparison of the values that the set has now. Abandons any comparison that is under
  * way. */
@@ -54,12 +54,12 @@ void backlog_begin(struct backlog *b, const struct seen *s);
 /* Compares one range with the peer's summary of it. Returns 0 if the range needs no more work, or
  * -1 on out of memory. Otherwise it returns n > 0, and the caller must compare the 2^n sub-ranges
  * that begin at `range << n`. */
-int backlog_compare(struct backlog *b, struct seen *s, uint64_t range,
-                    const struct seen_summary *theirs);
+[[nodiscard]] int backlog_compare(struct backlog *b, struct seen *s, uint64_t range,
+                                  const struct seen_summary *theirs);
 
 /* Ends a comparison, and drops the compared values that the peer turned out to have. Call it only
  * when backlog_compare has returned 0 for ranges that cover all hashes. Returns 0, or -1 on out of
  * memory. */
-int backlog_finish(struct backlog *b);
+[[nodiscard]] int backlog_finish(struct backlog *b);
 
 #endif

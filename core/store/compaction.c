@@ -12,14 +12,14 @@ enum {
 
 /* Returns whether there is enough garbage to justify copying the live bytes. Even on a full disk, a
  * compaction must not copy much to gain little. */
-static int is_worthwhile(uint64_t garbage, uint64_t live)
+static bool is_worthwhile(uint64_t garbage, uint64_t live)
 {
   return garbage > live / 8 + BLOCK_BYTES;
 }
 
 /* Returns whether a compaction is worthwhile and possible. If it is not, the disk's free space does
  * not matter. */
-static int is_candidate(const struct compaction_facts *f)
+static bool is_candidate(const struct compaction_facts *f)
 {
   return is_worthwhile(f->garbage_bytes, f->live_bytes) && !f->is_broken;
 }
@@ -52,18 +52,18 @@ static uint64_t low_room_bytes(const struct compaction_facts *f)
 
 /* Returns whether the garbage exceeds both the live bytes and the tolerated slack. The slack
  * shrinks with the disk's free space, since other logs need that space too. */
-static int is_mostly_garbage(const struct compaction_facts *f)
+static bool is_mostly_garbage(const struct compaction_facts *f)
 {
   const uint64_t share_of_room = f->room_bytes / 4;
   const uint64_t max_records = 2 * f->live_records + SLACK_RECORDS;
   if (f->garbage_bytes <= f->live_bytes)
-    return 0;
+    return false;
   return f->garbage_bytes > COMPACTION_SLACK_BYTES || f->garbage_bytes > share_of_room ||
          f->records > max_records;
 }
 
 /* Returns whether appends come faster than the running compaction can copy them. */
-static int is_outrun(const struct compaction_facts *f)
+static bool is_outrun(const struct compaction_facts *f)
 {
   return f->appended_bytes > f->peak_bytes + COMPACTION_SLACK_BYTES;
 }
@@ -115,13 +115,13 @@ static uint64_t measure_room(struct compaction *c, const struct wal *w)
 
 /* Returns whether the free space must be measured again. That costs a system call, so we reuse the
  * last result while that is safe. Before the first measurement, the stored result is 0. */
-static int is_room_stale(const struct compaction *c, const struct wal *w, uint64_t live)
+static bool is_room_stale(const struct compaction *c, const struct wal *w, uint64_t live)
 {
   const uint64_t end = wal_file_end(&w->current);
   const uint64_t grown = end - c->measured_end;
-  const int has_refused_write = w->current.bytes < end;
+  const bool has_refused_write = w->current.bytes < end;
   if (w->state == WAL_RENAMES || has_refused_write)
-    return 1;
+    return true;
   return grown >= MEASURE_BYTES || c->room_bytes < copy_bytes(live) + SHARERS * grown;
 }
 
@@ -187,7 +187,7 @@ void compaction_ended(struct compaction *c, const struct wal *w)
   }
 }
 
-uint64_t compaction_missing_bytes(const struct wal *w, uint64_t other_bytes, int has_failed)
+uint64_t compaction_missing_bytes(const struct wal *w, uint64_t other_bytes, bool has_failed)
 {
   const uint64_t live = wal_live_bytes(w), room = room_of(w);
   uint64_t needed = wal_file_end(&w->current) - w->current.bytes + other_bytes + BLOCK_BYTES;

@@ -34,7 +34,7 @@ struct compaction {
   uint64_t room_bytes; /* the disk's free space when the file ended at `measured_end` */
   uint64_t measured_end;
   uint64_t full_at; /* the file's size when the disk began to report no room, or 0 */
-  int has_reserve;  /* the file has grown although the disk reports no room */
+  bool has_reserve; /* the file has grown although the disk reports no room */
   /* after a failure, retry once the file reaches this size or this many records */
   uint64_t retry_end, retry_records;
 };
@@ -49,9 +49,9 @@ struct compaction_facts {
   uint64_t largest_bytes;  /* the size of the largest recent change */
   uint64_t peak_bytes;     /* the recent peak of the live bytes */
   uint64_t appended_bytes; /* the bytes appended since the running compaction began */
-  int is_under_way;
-  int is_backing_off; /* the last compaction failed, and the file has grown little since */
-  int is_broken;      /* a sync has failed, so all later syncs will fail too */
+  bool is_under_way;
+  bool is_backing_off; /* the last compaction failed, and the file has grown little since */
+  bool is_broken;      /* a sync has failed, so all later syncs will fail too */
 };
 
 /* Updates `c`, and returns the facts for compaction_decide. It measures the disk's free space only
@@ -68,6 +68,6 @@ void compaction_ended(struct compaction *c, const struct wal *w);
 /* Returns how many more free bytes the disk needs. That covers the pending changes, `other_bytes`,
  * and the copy for a compaction or conversion, if one is due or `has_failed`. Returns 0 if the disk
  * has enough room, or if its free space is unknown. */
-uint64_t compaction_missing_bytes(const struct wal *w, uint64_t other_bytes, int has_failed);
+uint64_t compaction_missing_bytes(const struct wal *w, uint64_t other_bytes, bool has_failed);
 
 #endif

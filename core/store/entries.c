@@ -220,7 +220,7 @@ int entries_insert(struct entries *e, int64_t offset, struct slice value, struct
     *old = entries_value(same);
     return 0;
   }
-  const int is_last = e->block_count == 0 || entries_last(e) < offset;
+  const bool is_last = e->block_count == 0 || entries_last(e) < offset;
   if ((is_last ? put_last(e, offset, value) : put_between(e, offset, value)) != 0)
     return -1;
   e->count++;

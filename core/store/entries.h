@@ -27,7 +27,8 @@ int64_t entries_last(const struct entries *e);
 
 /* Adds an entry and returns 1. If the offset already has an entry, returns 0 with that entry's
  * value in `old`. Returns -1 on out of memory, and then the entries are unchanged. */
-int entries_insert(struct entries *e, int64_t offset, struct slice value, struct slice *old);
+[[nodiscard]] int entries_insert(struct entries *e, int64_t offset, struct slice value,
+                                 struct slice *old);
 
 /* Removes the entries below an offset, and frees their memory. */
 void entries_trim(struct entries *e, int64_t start);

@@ -53,7 +53,7 @@ void ids_init(struct ids *ids, size_t index, size_t count, uint64_t (*random)(vo
 
 /* Appends the next id of the counter. Returns 0, or -1 on out of memory, and then the buffer may
  * have a part of it. */
-int ids_counter(struct ids *ids, struct slice node_id, struct bytes *out);
+[[nodiscard]] int ids_counter(struct ids *ids, struct slice node_id, struct bytes *out);
 
 /* The next flake, > 0, at a time in microseconds since 1970; or -1 from September 2093 on, where 41
  * bits of milliseconds end. */
@@ -61,6 +61,6 @@ int64_t ids_flake(struct ids *ids, int64_t wall_us);
 
 /* Writes the next uuid7, lower-case, IDS_UUID7_LENGTH characters without a zero at the end. Returns
  * 0, or -1 from the year 10889 on, where 48 bits end. */
-int ids_uuid7(struct ids *ids, int64_t wall_us, char *out);
+[[nodiscard]] int ids_uuid7(struct ids *ids, int64_t wall_us, char *out);
 
 #endif

@@ -42,7 +42,7 @@ static struct spot seek(const struct places *p, int64_t offset)
   return s;
 }
 
-static int is_past_end(const struct places *p, int64_t offset)
+static bool is_past_end(const struct places *p, int64_t offset)
 {
   return p->count == 0 || p->last < offset;
 }
@@ -105,7 +105,7 @@ struct place *places_add(struct places *p, int64_t offset)
     places_free(p);
     return nullptr;
   }
-  const int is_last = is_past_end(p, offset);
+  const bool is_last = is_past_end(p, offset);
   struct spot s = {p->block_count - 1, p->blocks[p->block_count - 1]->count};
   if (!is_last)
     s = seek(p, offset);

@@ -24,13 +24,13 @@ struct reader reader_of(struct file *f);
 /* Frees the window and forgets the error. The reader stays usable. */
 void reader_reset(struct reader *r);
 
-static inline int reader_has_failed(const struct reader *r)
+static inline bool reader_has_failed(const struct reader *r)
 {
   return r->error.text[0] != '\0';
 }
 
 /* Returns whether the `count` bytes from position `at` are in the window. */
-static inline int reader_has(const struct reader *r, uint64_t at, size_t count)
+static inline bool reader_has(const struct reader *r, uint64_t at, size_t count)
 {
   return at >= r->window_at && at + count <= r->window_at + r->window.length;
 }

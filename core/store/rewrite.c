@@ -39,7 +39,7 @@ static int copy_record(struct wal *w, const struct log_record *r, enum selection
   return wal_file_end(next) - next->bytes < WRITE_BYTES ? 0 : wal_file_write(next, e);
 }
 
-static int has_copied_all(const struct wal *w)
+static bool has_copied_all(const struct wal *w)
 {
   return w->rewrite.copied >= wal_file_end(&w->current);
 }

@@ -26,8 +26,8 @@ size_t seen_bytes(const struct seen *s);
 
 /* Adds a value. Returns 1 if it is new, 0 if it was there, -1 on out of memory, and then the set is
  * unchanged. The text must not be empty nor lie in this set's own text. */
-int seen_add_int(struct seen *s, int64_t value);
-int seen_add_text(struct seen *s, struct slice text);
+[[nodiscard]] int seen_add_int(struct seen *s, int64_t value);
+[[nodiscard]] int seen_add_text(struct seen *s, struct slice text);
 
 /* Whether the set has the value: 1 or 0. */
 int seen_has_int(const struct seen *s, int64_t value);
@@ -64,8 +64,8 @@ void seen_digest(const struct seen *s, size_t bucket_count, uint64_t *out);
 /* Appends our values in the buckets whose digest is not `theirs[bucket]`, in the form of
  * seen_since, and writes their number. Returns 0, or -1 on out of memory, and then `out` is as it
  * was. O(1) when the digests are equal, or else O(number of values). */
-int seen_difference(const struct seen *s, size_t bucket_count, const uint64_t *theirs,
-                    struct bytes *out, size_t *count);
+[[nodiscard]] int seen_difference(const struct seen *s, size_t bucket_count, const uint64_t *theirs,
+                                  struct bytes *out, size_t *count);
 
 /* -- Ranges of hashes, by which backlog.h compares two sets.
  *

@@ -35,7 +35,7 @@ enum kind { MARK, APPENDED, COMPACTED };
 
 struct record {
   struct log_record change;
-  int is_seal;
+  bool is_seal;
   uint64_t sequence;
   uint64_t synced; /* the sequence of the last record that is known to be synced, or 0 */
 };
@@ -118,7 +118,7 @@ static size_t parse(struct segment *data, uint64_t position, struct record *r)
 /* What we know about the valid records that follow the first invalid record. */
 struct later {
   uint64_t sequence; /* the sequence of the log's last record */
-  int has_witness;   /* a later record says that the invalid record was synced */
+  bool has_witness;  /* a later record says that the invalid record was synced */
 };
 
 /* Scans for valid records from position `from` on, and updates `l`. Returns the position of the
@@ -139,7 +139,7 @@ static uint64_t find_later(struct later *l, struct segment *data, uint64_t from)
 
 /* Returns whether `count` bytes are too few for a seal, so that they may be a record that was cut
  * short. */
-static int ends_early(uint64_t count)
+static bool ends_early(uint64_t count)
 {
   return count < RECORD_BYTES + SEAL_BYTES;
 }
@@ -200,7 +200,7 @@ static int take_tail(struct segments *s, struct segment *data, uint64_t end, uin
   if (l.has_witness)
     return error_set(
       e, "the record at byte %" PRIu64 " is damaged or missing, although it was on the disk", end);
-  int is_followed = next < data->from.end || (has_later_segment && !ends_early(next - end));
+  bool is_followed = next < data->from.end || (has_later_segment && !ends_early(next - end));
   if (is_followed && !wal_is_hole(&data->from, end, next))
     return error_set(e, "the record at byte %" PRIu64 " is damaged, and whole records follow", end);
   return 0;
@@ -246,12 +246,12 @@ static int take_segment(struct segments *s, struct segment *data, uint64_t *sequ
   return take_tail(s, data, at, *sequence, e);
 }
 
-static int has_file(const struct segments *s)
+static bool has_file(const struct segments *s)
 {
   for (size_t i = 0; i < s->count; i++)
     if (s->numbers[i] == s->number)
-      return 1;
-  return 0;
+      return true;
+  return false;
 }
 
 int segments_read(struct segments *s, struct file *mark, struct error *e)

@@ -27,6 +27,6 @@ struct segments {
 
 /* Passes all records to `take`. `mark` is the file NAME. Returns 0; or -1 with `e` filled if
  * a file is damaged or missing. Changes no file. O(their length). */
-int segments_read(struct segments *s, struct file *mark, struct error *e);
+[[nodiscard]] int segments_read(struct segments *s, struct file *mark, struct error *e);
 
 #endif

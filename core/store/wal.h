@@ -73,29 +73,30 @@ uint64_t wal_live_bytes(const struct wal *w);
 
 /* Fails, as all later syncs do, if another program has deleted or replaced the file. Returns 1
  * with `e` filled if syncs work, but a rewrite would put the log in another folder. */
-int wal_verify(struct wal *w, struct error *e);
+[[nodiscard]] int wal_verify(struct wal *w, struct error *e);
 
 /* Starts to sync all changes so far. It may have to wait for another sync, so call it again after
  * `changed` until `durable` is high enough. */
-int wal_sync(struct wal *w, struct error *e);
+[[nodiscard]] int wal_sync(struct wal *w, struct error *e);
 
 /* Syncs all changes so far, and blocks until that is done. Only wal_close may follow. */
-int wal_sync_now(struct wal *w, struct error *e);
+[[nodiscard]] int wal_sync_now(struct wal *w, struct error *e);
 
 /* --- opening. These block. */
 
 /* Takes a file over, in any case, and builds the log's index as far as wal_read gets. */
-int wal_load(struct wal *w, struct file *file, struct wal_found *found, struct error *e);
+[[nodiscard]] int wal_load(struct wal *w, struct file *file, struct wal_found *found,
+                           struct error *e);
 
 /* Makes the loaded records durable: they may only be in the page cache. */
-int wal_flush(struct wal *w, struct error *e);
+[[nodiscard]] int wal_flush(struct wal *w, struct error *e);
 
 /* Cuts off the torn tail of a loaded file of today's format, so that it can be appended to. */
-int wal_cut_tail(struct wal *w, struct error *e);
+[[nodiscard]] int wal_cut_tail(struct wal *w, struct error *e);
 
 /* For a `current` from wal_file_create: adds a change from elsewhere; and gives the file the log's
  * name, durably. */
-int wal_import(void *wal, const struct log_record *r, struct error *e);
-int wal_publish(struct wal *w, struct error *e);
+[[nodiscard]] int wal_import(void *wal, const struct log_record *r, struct error *e);
+[[nodiscard]] int wal_publish(struct wal *w, struct error *e);
 
 #endif

@@ -22,7 +22,7 @@ struct wal_file {
 };
 
 /* Takes ownership of `file`, even on failure, and resets it to just a header. */
-int wal_file_create(struct wal_file *f, struct file *file, struct error *e);
+[[nodiscard]] int wal_file_create(struct wal_file *f, struct file *file, struct error *e);
 void wal_file_close(struct wal_file *f);
 
 /* Returns the position at which the next record will be added. */
@@ -32,17 +32,17 @@ static inline uint64_t wal_file_end(const struct wal_file *f)
 }
 
 /* Adds a pending record. */
-int wal_file_add(struct wal_file *f, const struct log_record *r, struct error *e);
+[[nodiscard]] int wal_file_add(struct wal_file *f, const struct log_record *r, struct error *e);
 
 /* Writes the pending records to the file, without syncing it. */
-int wal_file_write(struct wal_file *f, struct error *e);
+[[nodiscard]] int wal_file_write(struct wal_file *f, struct error *e);
 
 /* Writes a synced length into the header, unless the header already has at least that length. */
-int wal_file_note(struct wal_file *f, uint64_t synced, struct error *e);
+[[nodiscard]] int wal_file_note(struct wal_file *f, uint64_t synced, struct error *e);
 
 /* Reads the record at a position. The record is valid until the file or the reader is used
  * again. */
-int wal_file_get(const struct wal_file *f, struct reader *through, uint64_t position,
-                 struct wal_record *r, struct error *e);
+[[nodiscard]] int wal_file_get(const struct wal_file *f, struct reader *through, uint64_t position,
+                               struct wal_record *r, struct error *e);
 
 #endif

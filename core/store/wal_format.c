@@ -110,7 +110,7 @@ static int read_version(struct slice data, struct error *e)
   size_t at = 0;
   while (at < sizeof whole && at < data.length && data.data[at] == whole[at])
     at++;
-  const int is_known = version >= WAL_SEGMENTED && version <= WAL_VERSION;
+  const bool is_known = version >= WAL_SEGMENTED && version <= WAL_VERSION;
   if (at > MAGIC_BYTES && version == WAL_SEGMENTED)
     return WAL_SEGMENTED;
   if (at == sizeof whole && is_known)
@@ -176,8 +176,8 @@ int wal_parse(struct reader *from, int version, uint64_t position, struct wal_re
   return 1;
 }
 
-int wal_is_entry(const char *record, size_t length, uint64_t position, struct slice key,
-                 int64_t offset)
+bool wal_is_entry(const char *record, size_t length, uint64_t position, struct slice key,
+                  int64_t offset)
 {
   return wal_integer(record + 4, 4) == length && wal_integer(record + 8, 8) == (uint64_t)offset &&
          wal_integer(record + 16, 4) == key.length && wal_integer(record + 20, 4) == LOG_ENTRY &&
@@ -187,7 +187,7 @@ int wal_is_entry(const char *record, size_t length, uint64_t position, struct sl
 
 /* --- the end of the log --------------------------------------------------------------- */
 
-int wal_is_hole(struct reader *from, uint64_t at, uint64_t end)
+bool wal_is_hole(struct reader *from, uint64_t at, uint64_t end)
 {
   enum { HOLE_BYTES = 32 }; /* a record's fields never have this many zeros in a row */
   size_t zeroes = 0;
@@ -215,7 +215,7 @@ static int check_old_tail(struct reader *from, const struct wal_found *found, st
 {
   struct wal_record r;
   uint64_t end = found->end, next = 0;
-  int is_appended = 0; /* whether a later record was appended, and not copied by a rewrite */
+  bool is_appended = false; /* whether a later record was appended, and not copied by a rewrite */
   for (uint64_t at = end + 1; at < from->end; at++) {
     if (!wal_parse(from, found->version, at, &r))
       continue;

@@ -39,14 +39,14 @@ void wal_encode_header(char to[WAL_HEADER_BYTES]);
 void wal_encode_slot(char to[WAL_SLOT_BYTES], uint64_t synced);
 
 /* Appends a record that will be at `position` in the file. Returns 0, or -1 on out of memory. */
-int wal_encode(struct bytes *to, const struct log_record *r, uint64_t position);
+[[nodiscard]] int wal_encode(struct bytes *to, const struct log_record *r, uint64_t position);
 
 /* --- reading */
 
 struct wal_record {
   struct log_record change;
   size_t length;
-  int is_mark;     /* a sync mark of version 4, which holds no change */
+  bool is_mark;    /* a sync mark of version 4, which holds no change */
   uint64_t synced; /* the synced length that the record holds; 0 from version 5 on */
 };
 
@@ -58,8 +58,8 @@ int wal_parse(struct reader *from, int version, uint64_t position, struct wal_re
 
 /* Returns whether the `length` bytes at `record` are a valid entry in the current format, with this
  * position, key and offset. It is faster than wal_parse. */
-int wal_is_entry(const char *record, size_t length, uint64_t position, struct slice key,
-                 int64_t offset);
+bool wal_is_entry(const char *record, size_t length, uint64_t position, struct slice key,
+                  int64_t offset);
 
 /* A callback that receives each record that is read back from a file. It returns 0, or -1 with `e`
  * filled. */
@@ -74,13 +74,13 @@ struct wal_found {
   uint64_t end;
   uint64_t tail_end; /* the end of the torn tail, which begins at `end` */
   uint64_t records;  /* the number of records, not counting sync marks */
-  int is_damaged;    /* synced bytes are wrong or missing, from `end` on */
+  bool is_damaged;   /* synced bytes are wrong or missing, from `end` on */
 };
 
 /* Passes the records of a file to `take`. For WAL_SEGMENTED it only sets the version. Returns 0; or
  * -1 with `e` filled if the file is damaged, not a log, or of an unknown version. O(its length). */
-int wal_read(struct file *file, wal_take *take, void *ctx, struct wal_found *found,
-             struct error *e);
+[[nodiscard]] int wal_read(struct file *file, wal_take *take, void *ctx, struct wal_found *found,
+                           struct error *e);
 
 /* The callbacks and the results of wal_salvage. */
 struct wal_salvage {
@@ -95,11 +95,11 @@ struct wal_salvage {
 /* Finds all valid records, even after damage or without a header. A record's checksum includes its
  * position, so a copy of a record inside a value is not mistaken for a record. Returns 0; or -1
  * with `e` filled if the file is unreadable, not a log, or not of version 3 to 5. O(its length). */
-int wal_salvage(struct file *file, struct wal_salvage *s, struct error *e);
+[[nodiscard]] int wal_salvage(struct file *file, struct wal_salvage *s, struct error *e);
 
 /* Returns whether the invalid bytes from `at` up to `end` contain a long run of zeros. Such a run
  * is left when a write never reaches the disk although a later write does. */
-int wal_is_hole(struct reader *from, uint64_t at, uint64_t end);
+bool wal_is_hole(struct reader *from, uint64_t at, uint64_t end);
 
 /* Reads a little-endian integer of up to 8 bytes. */
 ALWAYS_INLINE uint64_t wal_integer(const char *at, int bytes)

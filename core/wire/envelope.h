@@ -22,7 +22,7 @@ struct envelope {
 
 /* Reads a line into an envelope, which starts as all zeroes. Returns 0, or -1 with the reason in
  * `why`. Even then it fills in the fields that it could read, for an error reply. O(length). */
-int envelope_read(struct envelope *e, struct slice line, struct error *why);
+[[nodiscard]] int envelope_read(struct envelope *e, struct slice line, struct error *why);
 
 /* After envelope_read has failed on a line: also finds `src`, `dest` and `msg_id` behind a value
  * that cannot be read, such as half a surrogate pair. O(length). */

@@ -9,7 +9,7 @@
 struct walk {
   struct json_reader reader;
   enum json_share share;
-  int is_in_string; /* bounds the recursion: strings in this text count as words */
+  bool is_in_string; /* bounds the recursion: strings in this text count as words */
 };
 
 /* The lowest hash among the keys of an array's objects, and how often that key occurs. This sample
@@ -26,7 +26,7 @@ struct text_sums {
 
 enum { ROOT = 0 }; /* the path of the outermost value */
 
-static int is_separator(char c)
+static bool is_separator(char c)
 {
   return (unsigned char)c <= ' ' || c == '"' || c == ',' || c == ':' || c == '[' || c == '\\' ||
          c == ']' || c == '{' || c == '}' || c == ';' || c == '|' || c == '&' || c == '=';
@@ -89,8 +89,8 @@ static uint64_t of_string(const struct walk *w, struct slice text, uint64_t path
 {
   if (path == ROOT && w->share == JSON_SHARE_ANY)
     return sums_of(text, 1).words;
-  const struct walk inner = {.share = w->share, .is_in_string = 1};
-  const int may_be_json = text.length > 0 && (text.data[0] == '[' || text.data[0] == '{');
+  const struct walk inner = {.share = w->share, .is_in_string = true};
+  const bool may_be_json = text.length > 0 && (text.data[0] == '[' || text.data[0] == '{');
   uint64_t hash;
   if (may_be_json && !w->is_in_string &&
       of_text(inner, text, mix(path, JSON_STRING, 0), &hash) == nullptr)

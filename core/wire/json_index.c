@@ -25,7 +25,7 @@ const struct json_item *json_index_find(const struct json_index *index, struct s
 
 /* Reads the next item. The text must be valid. The item's name points into that text unless it has
  * escapes. Returns 1; 0 at the end; or -1 if a list has an item that is not a string. */
-static int read_item(struct json_reader *r, int is_list, struct json_item *item)
+static int read_item(struct json_reader *r, bool is_list, struct json_item *item)
 {
   const int more = is_list ? json_next(r, ']') : json_next_key(r, &item->name);
   if (more != 1)

@@ -14,8 +14,8 @@ struct json_item {
 
 /* A zero-initialised struct is an empty index. */
 struct json_index {
-  int is_list;
-  int has_reference; /* whether JSON_INDEX_REFERENCE is accepted in place of its text */
+  bool is_list;
+  bool has_reference; /* whether JSON_INDEX_REFERENCE is accepted in place of its text */
   size_t count;
   struct json_item *items;
 
@@ -30,7 +30,7 @@ void json_index_free(struct json_index *index);
 
 /* Fills an index from a text. From then on, json_index_skip accepts JSON_INDEX_REFERENCE in place
  * of that text. Returns 0, or -1 if the text cannot be indexed. */
-int json_index_take(struct json_index *index, struct slice text);
+[[nodiscard]] int json_index_take(struct json_index *index, struct slice text);
 
 /* If the reader's next value is exactly `text`, which must be a list or an object, skips the value
  * and returns 1. Otherwise returns 0. */

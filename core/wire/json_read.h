@@ -53,7 +53,7 @@ void json_reader_init(struct json_reader *r, struct slice text, int max_depth,
                       struct bytes *scratch);
 
 /* Records the first error and its place in the text. Returns -1. */
-static inline int json_fail(struct json_reader *r, const char *at, const char *why)
+[[nodiscard]] static inline int json_fail(struct json_reader *r, const char *at, const char *why)
 {
   if (r->error == nullptr) {
     r->error = why;
@@ -97,10 +97,10 @@ ALWAYS_INLINE enum json_kind json_peek(struct json_reader *r)
 
 /* Each reads a value of the kind that json_peek has returned. They return 0, or -1 on an error. A
  * string is valid until the next string or number is read. */
-int json_read_number(struct json_reader *r, struct number *out);
-int json_read_word(struct json_reader *r, enum json_kind kind);
-int json_read_mixed_string(struct json_reader *r,
-                           struct slice *out); /* with escapes, or not ASCII */
+[[nodiscard]] int json_read_number(struct json_reader *r, struct number *out);
+[[nodiscard]] int json_read_word(struct json_reader *r, enum json_kind kind);
+[[nodiscard]] int json_read_mixed_string(struct json_reader *r,
+                                         struct slice *out); /* with escapes, or not ASCII */
 
 ALWAYS_INLINE int json_read_string(struct json_reader *r, struct slice *out)
 {
@@ -113,11 +113,11 @@ ALWAYS_INLINE int json_read_string(struct json_reader *r, struct slice *out)
 }
 
 /* Goes into the array or object that comes next. Returns 0, or -1 when it is nested too deeply. */
-int json_enter(struct json_reader *r);
+[[nodiscard]] int json_enter(struct json_reader *r);
 
 /* Moves on inside an array or object, which ends with `close`. Returns 1 if more follows; 0 at the
  * end, which it consumes; or -1 on an error. */
-ALWAYS_INLINE int json_next(struct json_reader *r, char close)
+[[nodiscard]] ALWAYS_INLINE int json_next(struct json_reader *r, char close)
 {
   const char c = json_next_byte(r);
   const int is_first = r->is_first;
@@ -138,7 +138,7 @@ ALWAYS_INLINE int json_next(struct json_reader *r, char close)
 }
 
 /* The same for an object, and reads the next key. Its value follows. */
-ALWAYS_INLINE int json_next_key(struct json_reader *r, struct slice *key)
+[[nodiscard]] ALWAYS_INLINE int json_next_key(struct json_reader *r, struct slice *key)
 {
   int more = json_next(r, '}');
   if (more != 1)
@@ -155,10 +155,10 @@ ALWAYS_INLINE int json_next_key(struct json_reader *r, struct slice *key)
 }
 
 /* Checks and skips a whole value. Returns 0 or -1. */
-int json_skip(struct json_reader *r);
+[[nodiscard]] int json_skip(struct json_reader *r);
 
 /* Returns 0 when only white space is left, or -1. */
-int json_end(struct json_reader *r);
+[[nodiscard]] int json_end(struct json_reader *r);
 
 /* The byte offset of what comes next. */
 static inline size_t json_position(const struct json_reader *r)

@@ -31,7 +31,7 @@ static void report_log(const struct durable *d)
   report(d->node, slice_of(part.text), d->health.why.text);
 }
 
-static int is_failing(const struct durable *d)
+static bool is_failing(const struct durable *d)
 {
   return d->health.why.text[0] != '\0';
 }

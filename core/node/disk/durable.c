@@ -61,7 +61,8 @@ static void end_compaction(struct durable *d)
     if (d->compacts_itself)
       node_logf(d->node, "cannot compact: %s", d->wal.given_up.text);
   }
-  d->is_compacting = d->compacts_itself = 0;
+  d->is_compacting = false;
+  d->compacts_itself = false;
   compaction_ended(&d->compaction, &d->wal);
 }
 

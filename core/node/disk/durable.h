@@ -8,18 +8,18 @@
 /* Replays the named file into an empty log, or creates the file (node/disk/recovery.h). Then it records
  * all changes of the log. The node must have its id. Returns 0; or -1 with `e` filled if the file
  * is unreadable or damaged, and then the file is unchanged. O(its length). */
-int durable_open(struct durable *d, struct node *n, struct log *log, struct slice name,
-                 struct error *e);
+[[nodiscard]] int durable_open(struct durable *d, struct node *n, struct log *log,
+                               struct slice name, struct error *e);
 
 /* Closes the file, if it is open. Waiting tasks resume with an error. */
 void durable_close(struct durable *d);
 
 /* As wal_sync. A log that was opened on a full disk becomes writable here once there is room.
  * The changes may be durable when it returns. */
-int durable_sync(struct durable *d, struct error *e);
+[[nodiscard]] int durable_sync(struct durable *d, struct error *e);
 
 /* Starts a compaction: copies the log into a new file that will replace the old one. One also
  * starts by itself (store/compaction.h). Returns 0, or -1 with wal.given_up filled. */
-int durable_rewrite(struct durable *d);
+[[nodiscard]] int durable_rewrite(struct durable *d);
 
 #endif

@@ -28,12 +28,12 @@ struct durable {
   int64_t resume_us;   /* no conversion is tried again before this time */
   struct compaction compaction;
   struct heap_item disk_wait; /* in the node's `disk_waits` while a task waits for a sync */
-  int is_gated;               /* whether all its changes hold the node's output back; see gate.h */
+  bool is_gated;              /* whether all its changes hold the node's output back; see gate.h */
   struct gated_log gated;
   struct disk_health health;
-  int lacks_room;      /* for a compaction, and the node's log says so */
-  int is_compacting;   /* in the background */
-  int was_refused;     /* the last write has failed */
+  bool lacks_room;     /* for a compaction, and the node's log says so */
+  bool is_compacting;  /* in the background */
+  bool was_refused;    /* the last write has failed */
   int compacts_itself; /* no handler waits for the result of the compaction under way */
 };
 

@@ -25,7 +25,7 @@ struct header {
 /* The changes that cannot be synced at present. */
 struct failure {
   uint64_t first_stamp; /* of the oldest one, or NO_STAMP */
-  int is_unattended;    /* whether the script has gone on without calling sync for one of them */
+  bool is_unattended;   /* whether the script has gone on without calling sync for one of them */
   struct error why;
 };
 
@@ -48,7 +48,7 @@ void gate_note_change(struct durable *d)
   struct gated_log *log = &d->gated;
   if (d->wal.durable == d->wal.last)
     return;
-  g->is_used = g->has_used_log = log->is_fresh = 1;
+  g->is_used = g->has_used_log = log->is_fresh = true;
   g->stamp++;
   log->needed = d->wal.last;
   if (log->first_stamp == 0) {
@@ -67,23 +67,23 @@ void gate_note_read(struct durable *d, uint64_t position)
   struct node *n = d->node;
   if (!n->gate.is_used || n->current == nullptr)
     return;
-  n->gate.has_used_log = 1;
+  n->gate.has_used_log = true;
   if (position > d->wal.durable)
     n->current->gate_stamp = n->gate.stamp;
 }
 
 void gate_note_script_sync(struct durable *d)
 {
-  d->gated.is_fresh = 0;
+  d->gated.is_fresh = false;
 }
 
 void gate_end_step(struct gate *g)
 {
-  g->has_used_log = 0;
+  g->has_used_log = false;
   for (struct durable *d = g->logs; d != nullptr; d = d->gated.next) {
     if (d->gated.is_fresh)
       d->gated.unattended = d->gated.needed;
-    d->gated.is_fresh = 0;
+    d->gated.is_fresh = false;
   }
 }
 
@@ -124,10 +124,10 @@ static void add_failure(struct failure *f, const struct durable *d)
 }
 
 /* The rule for a failed sync, which gate.h describes. */
-static int may_leave(const struct header *h, const struct failure *f)
+static bool may_leave(const struct header *h, const struct failure *f)
 {
   if (h->stamp < f->first_stamp || h->is_error)
-    return 1;
+    return true;
   return h->task_stamp < f->first_stamp && (h->has_used_log || !f->is_unattended);
 }
 
@@ -174,7 +174,7 @@ void gate_add_store(lua_State *L)
   lua_insert(L, -2);
   lua_rawseti(L, -2, (lua_Integer)lua_rawlen(L, -2) + 1);
   lua_pop(L, 1);
-  g->is_used = 1;
+  g->is_used = true;
 }
 
 int gate_collect(struct node *n, lua_State *L, struct error *e)
@@ -183,7 +183,7 @@ int gate_collect(struct node *n, lua_State *L, struct error *e)
   int status = LUA_OK;
   if (g->stores == 0 || g->is_collecting)
     return 0;
-  g->is_collecting = 1;
+  g->is_collecting = true;
   const int top = lua_gettop(L);
   lua_rawgeti(L, LUA_REGISTRYINDEX, g->stores); // stores
   for (lua_Integer i = 1; status == LUA_OK && lua_rawgeti(L, top + 1, i) != LUA_TNIL; i++)
@@ -191,13 +191,13 @@ int gate_collect(struct node *n, lua_State *L, struct error *e)
   if (status != LUA_OK)
     error_set(e, "cannot store the changes before it: %s", state_error_text(L, status));
   lua_settop(L, top);
-  g->is_collecting = 0;
+  g->is_collecting = false;
   return status == LUA_OK ? 0 : -1;
 }
 
 /* --- the messages -------------------------------------------------------------------------- */
 
-int gate_hold(struct node *n, struct slice dest, struct slice line, int is_error)
+int gate_hold(struct node *n, struct slice dest, struct slice line, bool is_error)
 {
   struct gate *g = &n->gate;
   const struct header h = {.ticket = g->tickets + 1,
@@ -206,8 +206,8 @@ int gate_hold(struct node *n, struct slice dest, struct slice line, int is_error
                            .task_stamp = n->current != nullptr ? n->current->gate_stamp : 0,
                            .dest_length = dest.length,
                            .line_length = line.length,
-                           .is_error = is_error != 0,
-                           .has_used_log = g->has_used_log != 0};
+                           .is_error = is_error,
+                           .has_used_log = g->has_used_log};
   if (bytes_reserve(&g->held, size_of(&h)) != 0)
     return -1;
   (void)bytes_append(&g->held, &h, sizeof h);
@@ -252,7 +252,7 @@ static void refuse(struct node *n, struct slice line, const struct failure *f)
   const char *why = f->why.text[0] != '\0' ? f->why.text : "a closed log could not be synced";
   if (!n->gate.is_failing)
     node_logf(n, "%s; replies that may depend on unsynced changes get error 13", why);
-  n->gate.is_failing = 1;
+  n->gate.is_failing = true;
   line.length--; /* the newline */
   if (envelope_read(&m, line, &ignored) == 0 && m.is_reply &&
       (output_write_error(n, bytes_slice(&n->id), m.dest, m.in_reply_to, ERROR_CRASH,

@@ -44,7 +44,7 @@ void gate_after_sync(struct durable *d);
 /* Call this before a log is closed. If messages may depend on its changes, this syncs them, which
  * blocks the node. Returns 0; or -1 with `e` filled if that loses a change without the script's
  * knowledge. */
-int gate_close_log(struct durable *d, struct error *e);
+[[nodiscard]] int gate_close_log(struct durable *d, struct error *e);
 
 /* Pops a function, which the gate then calls before each message. A store that keeps its data in
  * Lua uses that call to append its changes to its log. Raises. */
@@ -53,15 +53,15 @@ void gate_add_store(lua_State *L);
 /* --- the messages -------------------------------------------------------------------------- */
 
 /* Calls the functions of gate_add_store. Returns 0, or -1 with `e` filled. */
-int gate_collect(struct node *n, lua_State *L, struct error *e);
+[[nodiscard]] int gate_collect(struct node *n, lua_State *L, struct error *e);
 
-static inline int gate_is_closed(const struct gate *g)
+static inline bool gate_is_closed(const struct gate *g)
 {
   return g->is_used && (g->logs != nullptr || g->held.length > 0);
 }
 
 /* Holds a copy of a line, which ends in a newline. Returns 0, or -1 on out of memory. */
-int gate_hold(struct node *n, struct slice dest, struct slice line, int is_error);
+[[nodiscard]] int gate_hold(struct node *n, struct slice dest, struct slice line, bool is_error);
 
 static inline size_t gate_held_bytes(const struct gate *g)
 {

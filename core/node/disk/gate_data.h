@@ -19,14 +19,14 @@ struct gated_log {
   /* While a sync is under way: the position that it covers, and the stamp of the next change. */
   uint64_t syncing, next_stamp;
 
-  int is_fresh;        /* the running task has made a change, and has not called sync since */
+  bool is_fresh;       /* the running task has made a change, and has not called sync since */
   uint64_t unattended; /* the position of the last change whose task went on without a sync */
 };
 
 /* A zeroed struct is an open gate. */
 struct gate {
   struct waiter waiter; /* must be first */
-  int is_used;          /* whether a log or a store has ever asked for the gate */
+  bool is_used;         /* whether a log or a store has ever asked for the gate */
   struct durable *logs; /* the logs that have gated changes which are not synced */
   uint64_t stamp;       /* of the latest gated change */
 
@@ -36,10 +36,10 @@ struct gate {
   uint64_t tickets;    /* the number of messages that were ever held */
   uint64_t leaving;    /* the ticket of the held message that is being sent; else 0 */
 
-  int stores;        /* in the registry: the list of gate_add_store; 0 if there is none */
-  int is_collecting; /* one of those functions is running */
-  int has_used_log;  /* the running task has used a log on disk since it last waited */
-  int is_failing;    /* a sync has failed, and the node's log says so */
+  int stores;         /* in the registry: the list of gate_add_store; 0 if there is none */
+  bool is_collecting; /* one of those functions is running */
+  bool has_used_log;  /* the running task has used a log on disk since it last waited */
+  bool is_failing;    /* a sync has failed, and the node's log says so */
 };
 
 #endif

@@ -19,7 +19,7 @@ struct recovery {
   char end[END_BYTES]; /* the suffix of the file that an error is about */
 
   /* The files that find_files has found. */
-  int has_main, has_new, has_retire, has_salvage;
+  bool has_main, has_new, has_retire, has_salvage;
   uint64_t last_cut, last_damaged;
   uint64_t *segments; /* the numbers of the segment files, ascending */
   size_t segment_count;
@@ -189,7 +189,7 @@ static int rewrite(struct recovery *r, struct error *e)
   struct file *f = recovery_file(r->node, r->name, "+new", e);
   if (f == nullptr)
     return -1;
-  r->has_new = 0;
+  r->has_new = false;
   if (rewrite_now(r->wal, f) == 0)
     return 0;
   (void)remove_file(r, "+new");
@@ -229,7 +229,7 @@ static int import_segments(struct recovery *r, struct file *mark, struct error *
   bytes_free(&s.cut);
   if (result != 0 || write_file(r, "+retire", SLICE(""), e) != 0)
     return -1;
-  r->has_retire = 1;
+  r->has_retire = true;
   return 0;
 }
 
@@ -254,7 +254,7 @@ static int check_no_segments(struct recovery *r, struct error *e)
  * is the main file of a log of format 2, whose records are imported. */
 static int create(struct recovery *r, struct file *f, struct file *mark, struct error *e)
 {
-  r->has_new = 0;
+  r->has_new = false;
   if (wal_file_create(&r->wal->current, f, e) == 0 &&
       (mark != nullptr ? import_segments(r, mark, e) : check_no_segments(r, e)) == 0 &&
       wal_publish(r->wal, e) == 0)
@@ -268,7 +268,7 @@ static int create(struct recovery *r, struct file *f, struct file *mark, struct 
 static int replace_mark(struct recovery *r, struct error *e)
 {
   struct file *mark = r->wal->current.file, *f = recovery_file(r->node, r->name, "+new", e);
-  r->loaded.is_damaged = 0; /* segments cannot be salvaged */
+  r->loaded.is_damaged = false; /* segments cannot be salvaged */
   if (f == nullptr)
     return -1;
   const int result = create(r, f, r->loaded.version == WAL_SEGMENTED ? mark : nullptr, e);
@@ -340,7 +340,7 @@ static int salvage(struct recovery *r, struct file *damaged, struct error *e)
   struct file *f = recovery_file(r->node, r->name, "+new", e);
   int result = -1;
   (void)snprintf(r->end, sizeof r->end, "+salvage");
-  r->has_new = 0;
+  r->has_new = false;
   if (f != nullptr && wal_file_create(&r->wal->current, f, e) == 0 &&
       wal_salvage(damaged, &s, e) == 0) {
     report_salvage(r, &s); /* warn before the rename, so that a kill cannot hide the warning */

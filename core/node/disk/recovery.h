@@ -42,7 +42,8 @@ struct recovered {
  * filled. It never changes a damaged file. If the disk has no room to save a torn tail, or to
  * convert format 3 or 4, the log opens read-only, and its `obstacle` says why
  * (store/wal_file.h). */
-int recovery_open(struct node *n, struct wal *w, struct recovered *found, struct error *e);
+[[nodiscard]] int recovery_open(struct node *n, struct wal *w, struct recovered *found,
+                                struct error *e);
 
 /* Tries again to make a read-only log writable. This blocks. */
 void recovery_resume(struct node *n, struct wal *w, struct recovered *found);

@@ -20,12 +20,12 @@ int contents_replace(lua_State *L, int index)
   struct snapshot copy = {};
   struct bytes *text = &state_data(L)->text;
   lua_pushvalue(L, index);
-  const int has_context = snapshot_context_init(&context, node_of(L), L) == 0;
-  context.calls_tostring = 1;
-  const int is_copied = has_context && snapshot_take(&copy, &context, L) == 0;
+  const bool has_context = snapshot_context_init(&context, node_of(L), L) == 0;
+  context.calls_tostring = true;
+  const bool is_copied = has_context && snapshot_take(&copy, &context, L) == 0;
   text->length = 0; /* only now, since a __tostring may use this buffer too */
-  const int is_shown = is_copied && snapshot_root(&copy)->value.type >= SNAPSHOT_TABLE &&
-                       snapshot_print_root(&copy, MAX_BYTES, MAX_FIELDS, text) == 0;
+  const bool is_shown = is_copied && snapshot_root(&copy)->value.type >= SNAPSHOT_TABLE &&
+                        snapshot_print_root(&copy, MAX_BYTES, MAX_FIELDS, text) == 0;
   lua_pop(L, 1);
   snapshot_free(&copy);
   snapshot_context_free(&context);

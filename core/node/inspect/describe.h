@@ -11,6 +11,6 @@
 /* Appends the report to `to`. Call it between turns with `running` NULL, or from a hook of the Lua
  * state `running`. `now_us` is on the node's monotonic clock. Returns 0, or -1 on out of memory.
  * O(tasks + timers + sets + logs). */
-int describe(struct node *n, lua_State *running, int64_t now_us, struct bytes *to);
+[[nodiscard]] int describe(struct node *n, lua_State *running, int64_t now_us, struct bytes *to);
 
 #endif

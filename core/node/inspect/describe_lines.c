@@ -59,7 +59,7 @@ void say_end_of_line(struct description *d)
     start--;
   size_t characters = 0, cut = start;
   for (size_t at = start; at < d->to->length; at++) {
-    const int is_continuation = ((unsigned char)d->to->data[at] & 0xc0) == 0x80;
+    const bool is_continuation = ((unsigned char)d->to->data[at] & 0xc0) == 0x80;
     if (!is_continuation && ++characters == COLUMNS - 1)
       cut = at;
   }
@@ -109,7 +109,7 @@ void groups_add(struct groups *g, struct description *d, size_t start, int64_t t
 }
 
 /* Ties are broken by the text, since the order of the list depends on addresses. */
-static int is_before(const struct group *a, const struct group *b)
+static bool is_before(const struct group *a, const struct group *b)
 {
   const struct slice a_text = {a->text, a->length}, b_text = {b->text, b->length};
   return a->time_us != b->time_us ? a->time_us < b->time_us : slice_compare(&a_text, &b_text) < 0;

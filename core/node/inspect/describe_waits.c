@@ -69,7 +69,7 @@ static const char *name_of_wait(const struct task *t)
   lua_Debug frame;
   if (waits_for_reply(t))
     return "rpc";
-  const int is_named =
+  const bool is_named =
     lua_getstack(t->co, 0, &frame) && lua_getinfo(t->co, "n", &frame) && frame.name != nullptr;
   return is_named ? frame.name : "a call";
 }

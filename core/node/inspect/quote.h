@@ -6,6 +6,6 @@
 
 /* Appends the start of a string, in quotes. Bytes that are not printable UTF-8 become \xFF and so
  * on. Returns 0, or -1 on out of memory. */
-int quote_text(struct slice text, struct bytes *to);
+[[nodiscard]] int quote_text(struct slice text, struct bytes *to);
 
 #endif

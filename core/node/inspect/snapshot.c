@@ -48,18 +48,18 @@ int snapshot_push_field(lua_State *L, const char *name)
   return LUA_TNIL;
 }
 
-static int has_our_prefix(const char *name)
+static bool has_our_prefix(const char *name)
 {
   return strncmp(name, "hearsay.", strlen("hearsay.")) == 0;
 }
 
-static int is_our_module(const char *name)
+static bool is_our_module(const char *name)
 {
   static const char *const standard[] = {"_G", "cjson",   "coroutine", "debug", "io",  "math",
                                          "os", "package", "string",    "table", "utf8"};
   for (size_t i = 0; i < sizeof standard / sizeof *standard; i++)
     if (strcmp(name, standard[i]) == 0)
-      return 1;
+      return true;
   return strcmp(name, "hearsay") == 0 || has_our_prefix(name);
 }
 
@@ -82,7 +82,7 @@ void snapshot_context_free(struct snapshot_context *c)
   map_free(&c->classes);
 }
 
-int snapshot_has_no_data(const struct snapshot_context *c, lua_State *L)
+bool snapshot_has_no_data(const struct snapshot_context *c, lua_State *L)
 {
   return lua_isfunction(L, -1) || map_get(&c->modules, address_of(L, -1)) != nullptr;
 }
@@ -91,7 +91,7 @@ int snapshot_has_no_data(const struct snapshot_context *c, lua_State *L)
 static uintptr_t classify_table(lua_State *L)
 {
   lua_rawgeti(L, LUA_REGISTRYINDEX, state_data(L)->data_key);
-  const int is_code = lua_rawget(L, -2) == LUA_TBOOLEAN && !lua_toboolean(L, -1);
+  const bool is_code = lua_rawget(L, -2) == LUA_TBOOLEAN && !lua_toboolean(L, -1);
   lua_pop(L, 1);
   return is_code ? CLASS_CODE : CLASS_DATA;
 }
@@ -126,25 +126,25 @@ static uintptr_t class_of(struct copier *c)
   return class == CLASS_CODE && c->context->opens_protocols ? CLASS_DATA : class;
 }
 
-static int is_lazy(lua_State *L)
+static bool is_lazy(lua_State *L)
 {
   if (!lua_getmetatable(L, -1))
-    return 0;
-  const int has_mark = lua_topointer(L, -1) == state_data(L)->lazy_mark.address;
+    return false;
+  const bool has_mark = lua_topointer(L, -1) == state_data(L)->lazy_mark.address;
   lua_pop(L, 1);
   return has_mark;
 }
 
 /* Returns whether the table at the top has a __tostring from the script, which may hide fields on
  * purpose. Our own types, such as errors, hide nothing. */
-static int is_masked(lua_State *L)
+static bool is_masked(lua_State *L)
 {
   if (!lua_getmetatable(L, -1))
-    return 0;
-  const int has_text = snapshot_push_field(L, "__tostring") != LUA_TNIL;
+    return false;
+  const bool has_text = snapshot_push_field(L, "__tostring") != LUA_TNIL;
   lua_pop(L, 1);
   (void)snapshot_push_field(L, "__name");
-  const int is_ours = has_our_prefix(string_at(L, -1));
+  const bool is_ours = has_our_prefix(string_at(L, -1));
   lua_pop(L, 2);
   return has_text && !is_ours;
 }
@@ -245,7 +245,7 @@ static void copy_table(struct copier *c, struct snapshot_entry *e, int depth)
       copy(c, atom_at(c, -2), depth + 1);
       continue;
     }
-    c->to->is_partial = 1;
+    c->to->is_partial = true;
     if (!c->context->is_thorough || ++c->context->work > MAX_COUNTED) {
       lua_pop(L, 2);
       e->value.is_cut = 1;
@@ -386,7 +386,7 @@ int snapshot_take(struct snapshot *s, struct snapshot_context *c, lua_State *L)
   const int top = lua_gettop(L);
   struct copier copier = {.L = L, .to = s, .context = c, .root = top};
   s->entries.length = s->texts.length = 0;
-  s->is_partial = 0;
+  s->is_partial = false;
   if (bytes_reserve(&s->texts, 1) != 0)
     return -1;
   copy(&copier, (struct snapshot_atom){}, 0);
@@ -394,27 +394,27 @@ int snapshot_take(struct snapshot *s, struct snapshot_context *c, lua_State *L)
   return copier.result;
 }
 
-int snapshot_is_code(const struct snapshot *s)
+bool snapshot_is_code(const struct snapshot *s)
 {
   const struct snapshot_entry *root = snapshot_root(s);
   if (root->value.type != SNAPSHOT_TABLE)
     return root->value.type == SNAPSHOT_CODE;
   for (const struct snapshot_entry *e = root + 1; e < root + root->span; e += e->span) {
-    const int is_meta = e->key.length >= 2 && memcmp(s->texts.data + e->key.start, "__", 2) == 0;
+    const bool is_meta = e->key.length >= 2 && memcmp(s->texts.data + e->key.start, "__", 2) == 0;
     if (e->value.type != SNAPSHOT_CODE && !is_meta)
-      return 0;
+      return false;
   }
   return root->span > 1;
 }
 
-int snapshot_is_message(const struct snapshot *s)
+bool snapshot_is_message(const struct snapshot *s)
 {
   const struct snapshot_entry *root = snapshot_root(s);
   for (const struct snapshot_entry *e = root + 1; e < root + root->span; e += e->span) {
     const struct slice key = {s->texts.data + e->key.start, e->key.length};
     if (!slice_equal(key, SLICE("src")) && !slice_equal(key, SLICE("dest")) &&
         !slice_equal(key, SLICE("body")))
-      return 0;
+      return false;
   }
   return root->count == 3;
 }

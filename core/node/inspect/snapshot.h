@@ -41,7 +41,7 @@ struct snapshot_entry {
 struct snapshot {
   struct bytes entries; /* an array of struct snapshot_entry, in pre-order */
   struct bytes texts;
-  int is_partial; /* a table was too large or too deep */
+  bool is_partial; /* a table was too large or too deep */
 };
 
 /* The settings and caches that all snapshots of one node share. */
@@ -52,28 +52,28 @@ struct snapshot_context {
   uint64_t work;       /* entries visited so far */
   int depth;           /* at most SNAPSHOT_DEPTH; each level needs two stack slots */
   int opens_protocols; /* whether the objects of protocols are copied as data */
-  int calls_tostring;  /* whether a table with the script's __tostring is copied as its text */
-  int is_thorough;     /* whether to count all fields of large tables, and keep longer strings */
+  bool calls_tostring; /* whether a table with the script's __tostring is copied as its text */
+  bool is_thorough;    /* whether to count all fields of large tables, and keep longer strings */
 };
 
 /* Initializes a context. It needs SNAPSHOT_SLOTS free stack slots. Returns 0, or -1 on out of
  * memory. */
-int snapshot_context_init(struct snapshot_context *c, struct node *n, lua_State *L);
+[[nodiscard]] int snapshot_context_init(struct snapshot_context *c, struct node *n, lua_State *L);
 
 /* Replaces `s` by a copy of the value at the top of the stack. It needs SNAPSHOT_SLOTS free stack
  * slots. Returns 0, or -1 on out of memory. */
-int snapshot_take(struct snapshot *s, struct snapshot_context *c, lua_State *L);
+[[nodiscard]] int snapshot_take(struct snapshot *s, struct snapshot_context *c, lua_State *L);
 
 /* Returns whether the value at the top of the stack is a function or one of our modules. Such
  * values never hold data. */
-int snapshot_has_no_data(const struct snapshot_context *c, lua_State *L);
+bool snapshot_has_no_data(const struct snapshot_context *c, lua_State *L);
 
 /* Returns whether a snapshot shows only code, which is not worth printing: a function, an object of
  * the library, or a script's class or module that has only functions so far. */
-int snapshot_is_code(const struct snapshot *s);
+bool snapshot_is_code(const struct snapshot *s);
 
 /* Returns whether a snapshot has exactly the fields of a message: src, dest and body. */
-int snapshot_is_message(const struct snapshot *s);
+bool snapshot_is_message(const struct snapshot *s);
 
 /* As lua_getfield on the table at the top, but it calls no metamethod and creates no string. */
 int snapshot_push_field(lua_State *L, const char *name);

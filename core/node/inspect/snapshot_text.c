@@ -81,14 +81,14 @@ static void put_atom(struct printer *p, struct snapshot_atom atom)
   put(p, atom.is_cut ? ".." : "");
 }
 
-static int is_name(const struct printer *p, struct snapshot_atom key, int allows_digits)
+static bool is_name(const struct printer *p, struct snapshot_atom key, int allows_digits)
 {
   const struct slice text = text_of(p, key);
   for (size_t i = 0; i < text.length; i++) {
     const char c = text.data[i];
-    const int is_letter = c == '_' || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+    const bool is_letter = c == '_' || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
     if (!is_letter && !(allows_digits && i > 0 && c >= '0' && c <= '9'))
-      return 0;
+      return false;
   }
   return key.type == SNAPSHOT_STRING && text.length > 0 && !key.is_cut;
 }
@@ -115,7 +115,7 @@ static int by_key(const void *left, const void *right)
   const struct snapshot_atom x = a->entry->key, y = b->entry->key;
   if (x.type != y.type)
     return x.type - y.type;
-  const int is_code = a->entry->value.type == SNAPSHOT_CODE;
+  const bool is_code = a->entry->value.type == SNAPSHOT_CODE;
   if (x.type == SNAPSHOT_STRING && is_code != (b->entry->value.type == SNAPSHOT_CODE))
     return is_code ? 1 : -1; /* code comes last, so truncation keeps the data */
   const int order = slice_compare(&a->key, &b->key);
@@ -123,12 +123,12 @@ static int by_key(const void *left, const void *right)
                     : ((int64_t)x.bits > (int64_t)y.bits) - ((int64_t)x.bits < (int64_t)y.bits);
 }
 
-static int is_list(const struct field *fields, size_t count)
+static bool is_list(const struct field *fields, size_t count)
 {
   for (size_t i = 0; i < count; i++)
     if (fields[i].entry->key.type != SNAPSHOT_INTEGER || fields[i].entry->key.bits != i + 1)
-      return 0;
-  return 1;
+      return false;
+  return true;
 }
 
 static void put_size(struct printer *p, const struct snapshot_entry *e)
@@ -145,9 +145,9 @@ static void put_value(struct printer *p, const struct snapshot_entry *e);
 static int put_fields(struct printer *p, const struct snapshot_entry *e, const struct field *fields,
                       size_t count)
 {
-  const int is_set = e->value.type == SNAPSHOT_SET, has_keys = !is_set && !is_list(fields, count);
-  const int has_all = count == e->count || (e->value.type == SNAPSHOT_LOG && count > 0);
-  const int has_end = has_all || is_set;
+  const bool is_set = e->value.type == SNAPSHOT_SET, has_keys = !is_set && !is_list(fields, count);
+  const bool has_all = count == e->count || (e->value.type == SNAPSHOT_LOG && count > 0);
+  const bool has_end = has_all || is_set;
   const size_t first = !has_keys && has_end && count > p->max_fields ? count - p->max_fields : 0;
   size_t at = first;
   put(p, first > 0 || (is_set && !has_all) ? "{.., " : "{");

@@ -11,10 +11,10 @@ enum { SLOTS = 2 * MAX_DEPTH + 3 };
 int stacks_value(lua_State *L, struct bytes *to)
 {
   struct snapshot_context context = {
-    .node = node_of(L), .depth = MAX_DEPTH, .opens_protocols = 1, .is_thorough = 1};
+    .node = node_of(L), .depth = MAX_DEPTH, .opens_protocols = 1, .is_thorough = true};
   struct snapshot copy = {};
-  const int is_printed = lua_checkstack(L, SLOTS) && snapshot_take(&copy, &context, L) == 0 &&
-                         snapshot_print_root(&copy, MAX_BYTES, MAX_FIELDS, to) == 0;
+  const bool is_printed = lua_checkstack(L, SLOTS) && snapshot_take(&copy, &context, L) == 0 &&
+                          snapshot_print_root(&copy, MAX_BYTES, MAX_FIELDS, to) == 0;
   snapshot_free(&copy);
   snapshot_context_free(&context);
   return is_printed ? 0 : -1;

@@ -6,7 +6,7 @@ enum { MIN_SHARE_US = 4000 };
 
 /* Returns whether this turn's share of time for queued tasks is used up. The share begins at the
  * first call in a turn, so at least one task runs. */
-static int is_share_used(struct node *n)
+static bool is_share_used(struct node *n)
 {
   const int64_t turn_us = node_turn_us(n);
   if (n->share_end_us == 0)

@@ -48,11 +48,11 @@ static void pass_all_but_counts(lua_State *L, lua_Debug *event)
 }
 
 /* Returns whether the coroutine at `index` belongs to the host: the main thread or a task. */
-static int is_hosts(lua_State *L, int index)
+static bool is_hosts(lua_State *L, int index)
 {
   lua_rawgeti(L, LUA_REGISTRYINDEX, node_of(L)->tasks);
   lua_pushvalue(L, index);
-  const int is_task = lua_rawget(L, -2) != LUA_TNIL;
+  const bool is_task = lua_rawget(L, -2) != LUA_TNIL;
   lua_pop(L, 2);
   return is_task || lua_tothread(L, index) == node_of(L)->L;
 }
@@ -86,7 +86,7 @@ static const char letters[] = "crl"; /* indexed by Lua's event number */
 
 static int set_hook(lua_State *L)
 {
-  const int is_named = lua_isthread(L, 1);
+  const bool is_named = lua_isthread(L, 1);
   struct request r = {.function = 1 + is_named};
   if (!lua_isnoneornil(L, r.function)) {
     const char *events = luaL_checkstring(L, r.function + 1);

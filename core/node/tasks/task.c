@@ -37,7 +37,7 @@ static int running(lua_State *L)
   int count = wrap_call_original(L); // coroutine is_main
   struct task *t = find(L, -2);
   if (t != nullptr)
-    t->is_known = 1;
+    t->is_known = true;
   return count;
 }
 
@@ -175,7 +175,7 @@ int task_run(struct task *t, int arguments, struct error *e)
   if (run_away != nullptr) {
     error_set(&n->run_away, "%s", run_away);
     n->limits_reached++;
-    t->is_known = 1; /* so that it is not reused: it has lost the script's hook */
+    t->is_known = true; /* so that it is not reused: it has lost the script's hook */
   }
   if (status == LUA_YIELD && watchdog_is_shortage_uncaught())
     task_note_waiting_close(t);
@@ -195,7 +195,7 @@ static int end_call(lua_State *L, int status, lua_KContext ctx)
     return 0;
   node_of(L)->other_errors++;
   if (task_error(L, status, &text) != ERROR_CRASH)
-    task_report_unheard(node_of(L), text.data, 1);
+    task_report_unheard(node_of(L), text.data, true);
   return 0;
 }
 
@@ -349,7 +349,7 @@ static void leave_queue(struct waiter *self)
 {
   struct task *t = (struct task *)((char *)self - offsetof(struct task, alarm));
   heap_remove(t->queue, &t->waiter.item);
-  t->has_timed_out = 1;
+  t->has_timed_out = true;
   OBSERVER_NOTE(t->node, NODE_WAIT_EXPIRES, .wait = WAIT_CONDITION, .task = t);
   task_resume(t, 0);
 }
@@ -361,7 +361,7 @@ void task_wait_at_most(struct task *t, struct heap *queue, int64_t timeout_us)
   OBSERVER_NOTE(t->node, NODE_TASK_WAITS, .wait = WAIT_CONDITION, .task = t,
                 .duration_us = timeout_us);
   t->queue = queue;
-  t->has_timed_out = 0;
+  t->has_timed_out = false;
   t->alarm.wake = leave_queue;
   heap_insert(&t->node->waiting, &t->alarm.item,
               t->node->now_us + time_out_delay_us(t->node) + timeout_us);

@@ -14,11 +14,11 @@ void task_open(lua_State *L);
 struct task *task_new(struct node *n, enum task_kind kind, lua_CFunction function);
 
 /* Returns 0; or -1 with `e` filled if `more` new tasks would exceed the limit. */
-int task_check_limit(const struct node *n, size_t more, struct error *e);
+[[nodiscard]] int task_check_limit(const struct node *n, size_t more, struct error *e);
 
 /* Starts or resumes a task with the arguments at the top of its stack. Returns 0 when it waits or
  * has ended; or -1 with `e` filled when it ran out of memory outside a protected call. */
-int task_run(struct task *t, int arguments, struct error *e);
+[[nodiscard]] int task_run(struct task *t, int arguments, struct error *e);
 
 /* The same, and logs a failure. */
 void task_resume(struct task *t, int arguments);
@@ -42,7 +42,8 @@ void task_sleep(struct task *t, int64_t duration_us);
 
 /* Sends the body at `index` of the task's stack. The task resumes with the body of the reply; or
  * with nil, and whether the node's input has ended. Returns 0, or -1 with `e` filled. */
-int task_request(struct task *t, struct slice dest, int index, int64_t timeout_us, struct error *e);
+[[nodiscard]] int task_request(struct task *t, struct slice dest, int index, int64_t timeout_us,
+                               struct error *e);
 
 /* Requests leave at the end of a turn. Call this then, with the turn's first msg_id. */
 void task_start_time_outs(struct node *n, int64_t first_id);

@@ -14,7 +14,7 @@ struct task {
   struct waiter waiter; /* must be first */
   struct waiter alarm;  /* ends a wait in `queue` */
   struct heap *queue;
-  int has_timed_out; /* whether its last wait with a time-out has expired */
+  bool has_timed_out; /* whether its last wait with a time-out has expired */
   struct node *node;
   lua_State *co;
   enum task_kind kind;
@@ -26,7 +26,7 @@ struct task {
   int32_t request_left_us;
   /* how much it adds to the node's `ready_requests`; see handover.h */
   uint32_t stands_for;
-  int is_known;                 /* the script has seen its coroutine */
+  bool is_known;                /* the script has seen its coroutine */
   int64_t rpc_id;               /* msg_id of the request whose reply it waits for */
   int64_t rpc_timeout_us;       /* the time-out of that request */
   struct value_message message; /* the message that it handles */
@@ -49,7 +49,7 @@ static inline void task_note_effect(struct node *n)
 }
 
 /* Whether the running task handles a message whose sender is no node of the cluster. O(nodes). */
-static inline int task_serves_client(const struct node *n)
+static inline bool task_serves_client(const struct node *n)
 {
   const struct task *t = n->current;
   return t != nullptr && t->kind == TASK_MESSAGE && !node_has_id(n, t->src);

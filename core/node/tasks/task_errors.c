@@ -66,14 +66,14 @@ void task_note_waiting_close(struct task *t)
   t->lacked_memory = 1;
 }
 
-int task_is_answer(lua_State *L, int index)
+bool task_is_answer(lua_State *L, int index)
 {
   if (!lua_istable(L, index))
-    return 0;
-  int is_code = value_field(L, index, "code") == LUA_TNUMBER && lua_isinteger(L, -1) &&
-                lua_tointeger(L, -1) >= 0;
+    return false;
+  bool is_code = value_field(L, index, "code") == LUA_TNUMBER && lua_isinteger(L, -1) &&
+                 lua_tointeger(L, -1) >= 0;
   lua_pop(L, 1);
-  int is_text = value_field(L, index, "text") == LUA_TSTRING;
+  bool is_text = value_field(L, index, "text") == LUA_TSTRING;
   lua_pop(L, 1);
   return is_code && is_text;
 }
@@ -107,7 +107,7 @@ static void note_raised_answer(lua_State *L)
   lua_pop(L, 1);
 }
 
-void task_report_unheard(struct node *n, const char *text, int was_raised)
+void task_report_unheard(struct node *n, const char *text, bool was_raised)
 {
   if (!was_raised || n->raised_in != n->current) {
     node_logf(n, "error with nobody to reply to: %s", text);
@@ -123,7 +123,7 @@ void task_report_unheard(struct node *n, const char *text, int was_raised)
 static int find_handler(lua_State *L, const struct task *t, lua_Debug *handler)
 {
   const int top = lua_gettop(L);
-  int is_found = 0;
+  bool is_found = false;
   if (t == nullptr || t->kind != TASK_MESSAGE || t->figure == nullptr)
     return 0;
   lua_rawgeti(L, LUA_REGISTRYINDEX, t->node->handlers);     // handlers
@@ -163,7 +163,7 @@ static void log_traceback(lua_State *L, const char *error, const char *traceback
   if (n->current != nullptr && n->current->spawned_at > 0)
     error_set(&origin, "\n\t> The task was spawned at %s:%d", n->current->spawned_in,
               n->current->spawned_at);
-  const int has_call = excerpt_find_call(L, error, &call);
+  const bool has_call = excerpt_find_call(L, error, &call);
   if (has_call || task_find_handler(L, &call)) {
     if (!has_call)
       error_set(&origin, "\n\t> The error is in a return statement of the handler at %s:%d",
@@ -186,7 +186,7 @@ int task_handle_error(lua_State *L)
     return 1;
   }
   slips_explain(L);
-  const int has_contents = contents_replace(L, -1);
+  const bool has_contents = contents_replace(L, -1);
   const char *text = state_error_text(L, LUA_ERRRUN);
   monitor_error(node_of(L), has_contents ? withheld : text);
   OBSERVER_NOTE(node_of(L), NODE_TASK_RAISES, .text = text);
@@ -217,7 +217,7 @@ int64_t task_error(lua_State *L, int status, struct slice *text)
 {
   struct node *n = node_of(L);
   const char *place = watchdog_shortage();
-  const int is_crash = !task_is_answer(L, lua_gettop(L));
+  const bool is_crash = !task_is_answer(L, lua_gettop(L));
   if (is_crash && status == LUA_OK && contents_replace(L, -1) &&
       n->current->message.msg_id.is_there) { /* otherwise the text goes to the log */
     lua_pushfstring(L, "a handler has returned the error %s", lua_tostring(L, -1));
@@ -232,8 +232,8 @@ int64_t task_error(lua_State *L, int status, struct slice *text)
   }
   /* `require` and other functions pass a memory error on as an ordinary error, and a __close
    * handler may replace the error. */
-  const int is_cut_short = status == LUA_ERRMEM || (is_crash && place != nullptr) ||
-                           watchdog_is_shortage_uncaught() || n->current->lacked_memory;
+  const bool is_cut_short = status == LUA_ERRMEM || (is_crash && place != nullptr) ||
+                            watchdog_is_shortage_uncaught() || n->current->lacked_memory;
   if (is_cut_short && status != LUA_OK && !n->current->is_retried)
     report_incomplete(n);
   return code;

@@ -10,7 +10,7 @@ int task_handle_error(lua_State *L);
 
 /* Returns whether the value at `index` has the fields `code` and `text`, as the errors of
  * hearsay.errors do. */
-int task_is_answer(lua_State *L, int index);
+bool task_is_answer(lua_State *L, int index);
 
 /* Returns the code of the error at the top of the stack, and sets `text`, which the stack keeps
  * alive. `status` is the result of lua_pcall; LUA_OK means that the handler has returned the error
@@ -23,7 +23,7 @@ int64_t task_error(lua_State *L, int status, struct slice *text);
 
 /* Logs an error of the running task that cannot be sent as a reply. If the script has raised it,
  * the log names the line, and the platform is told that the task has died. */
-void task_report_unheard(struct node *n, const char *text, int was_raised);
+void task_report_unheard(struct node *n, const char *text, bool was_raised);
 
 /* Reports that the node's state may be incomplete, if the script's code has run out of memory. Call
  * it when the library has caught an error from that code. */

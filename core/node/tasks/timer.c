@@ -84,7 +84,7 @@ void timer_cancel(lua_State *L)
   t->period_us = 0;
   if (t->waiter.item.sequence == 0)
     return;
-  t->is_cancelled = 1;
+  t->is_cancelled = true;
   heap_remove(&t->node->waiting, &t->waiter.item);
   release(L, t);
 }

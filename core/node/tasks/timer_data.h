@@ -15,8 +15,8 @@ struct timer {
   struct node *node;
   int64_t period_us; /* 0 for a timer that fires only once */
   double jitter;
-  int has_failed; /* its function could not be called, and the log says so */
-  int is_cancelled;
+  bool has_failed; /* its function could not be called, and the log says so */
+  bool is_cancelled;
 };
 
 enum timer_state { TIMER_NONE, TIMER_PENDING, TIMER_FIRED, TIMER_CANCELLED };

@@ -24,7 +24,7 @@ static struct {
 /* Optional functions of Readline 8. With them, Readline handles signals while we wait for a key: it
  * adapts to a resized window, restores the terminal around ^Z, and ends a history search at ^C. */
 static struct {
-  int is_loaded;
+  bool is_loaded;
   void (*check)(void);
   void (*leave_terminal)(void);
   void (*enter_terminal)(void);
@@ -33,7 +33,7 @@ static struct {
 } signals;
 
 static char *typed; /* the line that was read; NULL at the end of the input */
-static int is_done;
+static bool is_done;
 static volatile sig_atomic_t must_stop;
 
 /* Looks up a symbol, and stores it in the function pointer to which `function` points. It copies
@@ -117,7 +117,7 @@ static int load(const char *name)
 static void take(char *line)
 {
   typed = line;
-  is_done = 1;
+  is_done = true;
   library.remove();
 }
 
@@ -126,7 +126,7 @@ static int read_line(lua_State *L)
 {
   struct pollfd input = {.fd = STDIN_FILENO, .events = POLLIN};
   typed = nullptr;
-  is_done = 0;
+  is_done = false;
   wait_for_foreground();
   library.install(luaL_checkstring(L, 1), take);
   if (signals.is_loaded) {

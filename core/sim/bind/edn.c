@@ -82,27 +82,27 @@ static struct slice place(const char *at)
 }
 
 /* EDN counts a comma as a space. */
-static int is_space(char c)
+static bool is_space(char c)
 {
   return c == ' ' || c == ',' || (c >= '\t' && c <= '\r');
 }
 
-static int is_digit(char c)
+static bool is_digit(char c)
 {
   return c >= '0' && c <= '9';
 }
 
-static int is_ascii(char c)
+static bool is_ascii(char c)
 {
   return (unsigned char)c < 0x80;
 }
 
-static int is_letter(char c)
+static bool is_letter(char c)
 {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || !is_ascii(c);
 }
 
-static int is_closing(char c)
+static bool is_closing(char c)
 {
   return c == ']' || c == ')' || c == '}';
 }
@@ -134,19 +134,19 @@ static char peek(struct reader *r, int depth)
 }
 
 /* Steps to the next item of the collection that begins at `open`. Returns 0 after its end. */
-static int has_item(struct reader *r, const char *open, int depth)
+static bool has_item(struct reader *r, const char *open, int depth)
 {
   const char next = peek(r, depth);
   if (next == '\0')
     refuse(r, place(open), "this %c is never closed; is the file cut off?", *open);
   if (!is_closing(next))
-    return 1;
+    return true;
   const int closing = *open == '[' ? ']' : *open == '(' ? ')' : '}';
   if (next != closing)
     refuse(r, place(r->at), "expected %c for the %c of line %I, got %c", closing, *open,
            (LUAI_UACINT)line_at(r, open), next);
   r->at++;
-  return 0;
+  return false;
 }
 
 /* Pushes a vector, list or set. Its first items wait on the stack until their number is known,
@@ -298,13 +298,13 @@ static struct slice next_word(struct reader *r)
 }
 
 /* Whether the rest of a word, from the index `from` on, is one or more of these digits. */
-static int ends_in_digits(struct slice word, size_t from, const char *digits)
+static bool ends_in_digits(struct slice word, size_t from, const char *digits)
 {
   return from < word.length && from + strspn(word.data + from, digits) == word.length;
 }
 
 /* Whether a word is a ratio such as 1/3, or the address in a printed Java object. */
-static int is_ratio_or_address(struct slice word)
+static bool is_ratio_or_address(struct slice word)
 {
   static const char decimal[] = "0123456789", hexadecimal[] = "0123456789abcdefABCDEF";
   const size_t slash = 1 + strspn(word.data + 1, decimal);

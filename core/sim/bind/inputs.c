@@ -45,7 +45,7 @@ static int list(lua_State *L, int only_changed)
   struct bytes paths = {};
   lua_pushcfunction(L, push_paths);
   lua_pushlightuserdata(L, &paths);
-  const int is_pushed = inputs_list(&paths, only_changed) == 0 && lua_pcall(L, 1, 1, 0) == LUA_OK;
+  const bool is_pushed = inputs_list(&paths, only_changed) == 0 && lua_pcall(L, 1, 1, 0) == LUA_OK;
   bytes_free(&paths);
   return is_pushed ? 1 : luaL_error(L, "out of memory");
 }

@@ -24,7 +24,7 @@ static int shorten(lua_State *L)
   const int64_t result = short_journal_write(&text, &texts);
   lua_pushcfunction(L, push_text); /* the call is protected, so that the text is always freed */
   lua_pushlightuserdata(L, &text);
-  const int is_pushed = result == 0 && lua_pcall(L, 1, 1, 0) == LUA_OK;
+  const bool is_pushed = result == 0 && lua_pcall(L, 1, 1, 0) == LUA_OK;
   bytes_free(&text);
   if (result > 0) {
     luaL_pushfail(L);

@@ -14,10 +14,10 @@ static struct member *check_virtual_node(lua_State *L)
   return m;
 }
 
-static int is_possible(int call, int outcome)
+static bool is_possible(int call, int outcome)
 {
   if (outcome == DISK_WORKS || outcome == DISK_WATCHED)
-    return 1;
+    return true;
   if (call == DISK_SYNC)
     return outcome != DISK_FULL;
   return (call == DISK_OVERWRITE || call == DISK_APPEND) && outcome != DISK_HANGS;
@@ -50,7 +50,7 @@ static int disk_rule(lua_State *L)
   const int outcome = luaL_checkoption(L, 4, nullptr, outcomes);
   const char *pattern = opt_pattern(L, 5);
   luaL_argcheck(L, is_possible(call, outcome), 4, "that call cannot have this outcome");
-  const int has_hung =
+  const bool has_hung =
     disk_look_up(bytes_slice(&m->disk.rules), (enum disk_call)call, pattern) == DISK_HANGS;
   if (disk_set_rule(&m->disk.rules, (enum disk_call)call, (enum disk_outcome)outcome, pattern) != 0)
     return luaL_error(L, "out of memory");

@@ -18,7 +18,7 @@ static void push_bytes(lua_State *L, const struct bytes *b)
 static int inspect(lua_State *L)
 {
   struct world *w = world_check(L)->world;
-  w->is_inspected = w->network.has_whole_journal = 1;
+  w->is_inspected = w->network.has_whole_journal = true;
   return 0;
 }
 

@@ -90,7 +90,7 @@ static int share(lua_State *L)
 {
   static const char *const fields[] = {"node_ids", "topology", nullptr};
   struct world *w = world_check(L)->world;
-  const int is_topology = luaL_checkoption(L, 2, nullptr, fields);
+  const bool is_topology = luaL_checkoption(L, 2, nullptr, fields);
   struct json_index *index = is_topology ? &w->shared.topology : &w->shared.ids;
   if (is_topology && lua_isnoneornil(L, 3)) {
     w->shared.is_total = w->shared.ids.has_reference;

@@ -51,7 +51,7 @@ static int client_latency(lua_State *L)
  * @tparam string id */
 static int spare(lua_State *L)
 {
-  check_server(L)->endpoint->is_spared = 1;
+  check_server(L)->endpoint->is_spared = true;
   return 0;
 }
 

@@ -158,7 +158,7 @@ static void push_sorted(lua_State *L, int64_t *times, size_t count)
   }
 }
 
-static void set_item(lua_State *L, int list, size_t index, int is_reached, int64_t value)
+static void set_item(lua_State *L, int list, size_t index, bool is_reached, int64_t value)
 {
   if (is_reached)
     lua_pushinteger(L, value);
@@ -341,7 +341,7 @@ static int message_types(lua_State *L)
   static const char *const routes[MESSAGE_ROUTES] = {
     [ROUTE_NODES] = "nodes", [ROUTE_SERVICE] = "service", [ROUTE_SELF] = "self"};
   const struct traffic *t = check_traffic(L);
-  const int has_mask = !lua_isnoneornil(L, 2);
+  const bool has_mask = !lua_isnoneornil(L, 2);
   const uint32_t mask = (uint32_t)luaL_optinteger(L, 2, 0);
   if (t->types.is_broken)
     return 0;

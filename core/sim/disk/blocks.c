@@ -34,7 +34,7 @@ void blocks_free(struct blocks *b)
   bytes_free(&b->ranges);
 }
 
-int blocks_set(struct blocks *b, int64_t first, int64_t end, int is_member)
+int blocks_set(struct blocks *b, int64_t first, int64_t end, bool is_member)
 {
   if (first >= end)
     return 0;

@@ -13,7 +13,7 @@ void blocks_free(struct blocks *b);
 
 /* Adds a range to the set if `is_member` is true, and otherwise removes the range. Returns 0, or -1
  * on out of memory, which leaves the set unchanged. */
-int blocks_set(struct blocks *b, int64_t first, int64_t end, int is_member);
+[[nodiscard]] int blocks_set(struct blocks *b, int64_t first, int64_t end, bool is_member);
 
 /* Returns how many blocks of a range are in the set. */
 int64_t blocks_count(const struct blocks *b, int64_t first, int64_t end);

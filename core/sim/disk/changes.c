@@ -5,10 +5,10 @@
 void pages_add(struct pages *p, const struct change *c)
 {
   if (c->at < c->end && map_set(&p->map, (uint64_t)c->at / VOLUME_PAGE, p) != 0)
-    p->has_all = 1;
+    p->has_all = true;
 }
 
-int pages_have(const struct pages *p, const struct change *c)
+bool pages_have(const struct pages *p, const struct change *c)
 {
   return c->at < c->end &&
          (p->has_all || map_get(&p->map, (uint64_t)c->at / VOLUME_PAGE) != nullptr);

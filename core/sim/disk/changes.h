@@ -23,8 +23,8 @@ struct change {
   int64_t size;
   enum change_kind kind;
   enum block_state block; /* the state of the page's block before the change */
-  int has_failed;         /* a sync failed to write the change, and no later sync retries */
-  int is_chosen;          /* a temporary flag, with which a pass selects changes */
+  bool has_failed;        /* a sync failed to write the change, and no later sync retries */
+  bool is_chosen;         /* a temporary flag, with which a pass selects changes */
   /* The length of `old`, which holds the old bytes from `at` on. The rest of the range held
    * zeros. */
   size_t saved;
@@ -50,8 +50,8 @@ static inline int64_t changes_pages(int64_t bytes)
 
 /* Appends a copy of `change` to the file's changes. The old bytes are copied from `old`, or read
  * from the file if `old` is NULL. Returns 0, or -1 on out of memory. */
-int changes_add(struct volume *v, struct volume_file *f, const struct change *change,
-                const char *old);
+[[nodiscard]] int changes_add(struct volume *v, struct volume_file *f, const struct change *change,
+                              const char *old);
 
 /* Sets `is_chosen` on each change whose page has a later change that is chosen. */
 void changes_choose_covered(struct volume_file *f);
@@ -68,20 +68,20 @@ void changes_undo(struct volume *v, struct volume_file *f, const struct change *
 
 /* Sets the state of the blocks from `first` up to `end`, and updates the free space of a full
  * volume. Returns 0, or -1 on out of memory. */
-int changes_set_blocks(struct volume *v, struct volume_file *f, int64_t first, int64_t end,
-                       enum block_state state);
+[[nodiscard]] int changes_set_blocks(struct volume *v, struct volume_file *f, int64_t first,
+                                     int64_t end, enum block_state state);
 
 /* A set of pages. A zeroed struct is an empty set. If memory runs out, the set counts as containing
  * every page, which only makes more changes survive. */
 struct pages {
   struct map map;
-  int has_all;
+  bool has_all;
 };
 
 /* Adds the page of a change to the set, unless the change's range is empty. */
 void pages_add(struct pages *p, const struct change *c);
 
 /* Returns whether the page of a change is in the set, or 0 if the change's range is empty. */
-int pages_have(const struct pages *p, const struct change *c);
+bool pages_have(const struct pages *p, const struct change *c);
 
 #endif

@@ -25,7 +25,7 @@ static void undo_names(struct volume *v, size_t calls)
     calls -= n->older == nullptr || n->older->mark != n->mark;
     v->name_count--;
     v->held_blocks -= n->held_blocks;
-    v->host->end_name(n, 0);
+    v->host->end_name(n, false);
   }
   volume_commit(v);
 }
@@ -34,8 +34,8 @@ static void undo_names(struct volume *v, size_t calls)
 
 /* Determines the size of a file after the power failure. `is_chosen` determines its bytes. */
 struct fate {
-  size_t sized;   /* the sizes set by the first `sized` changes survive */
-  int keeps_size; /* the file keeps its current size if the surviving size is smaller */
+  size_t sized;    /* the sizes set by the first `sized` changes survive */
+  bool keeps_size; /* the file keeps its current size if the surviving size is smaller */
 };
 
 static int begins_call(const struct volume_file *f, size_t i)
@@ -79,14 +79,14 @@ static int drop_out_of_order(struct volume_file *f, size_t count, struct rng *ra
 {
   struct change **all = changes_of(f);
   struct pages kept = {};
-  int has_dropped = 0;
+  bool has_dropped = false;
   for (size_t end = count, first; end > 0; end = first) {
     first = end - 1;
     if (all[first]->has_failed)
       continue;
     while (!begins_call(f, first))
       first--;
-    int is_needed = 0;
+    bool is_needed = false;
     for (size_t i = first; i < end; i++)
       is_needed |= all[i]->size >= 0;
     is_needed = is_needed || rng_below(random, 2) == 0;
@@ -106,11 +106,11 @@ static int drop_out_of_order(struct volume_file *f, size_t count, struct rng *ra
 /* Draws separately which size survives and which changes of each page survive. The pages that a
  * truncation cut off follow the size. If a truncation is lost, so are the later writes to those
  * pages. However, ext4 may write the zeros in the first of those pages early. */
-static struct fate scatter(struct volume_file *f, struct rng *random, int leaves_zeros)
+static struct fate scatter(struct volume_file *f, struct rng *random, bool leaves_zeros)
 {
   const struct fate fate = {.sized = (size_t)rng_below(random, changes_count(f) + 1)};
   int64_t first_cut_page = INT64_MAX;
-  int is_resized = 0;
+  bool is_resized = false;
   for (size_t i = 0; i < changes_count(f); i++) {
     struct change *c = changes_of(f)[i];
     if (c->kind == CHANGE_RESIZE)
@@ -120,9 +120,9 @@ static struct fate scatter(struct volume_file *f, struct rng *random, int leaves
       first_cut_page = page < first_cut_page ? page : first_cut_page;
     }
     if (c->has_failed || c->at / PAGE >= first_cut_page)
-      c->is_chosen = 0;
+      c->is_chosen = false;
     else if (c->kind == CHANGE_CUT ? is_resized : c->size >= 0 && i < fate.sized && !leaves_zeros)
-      c->is_chosen = 1;
+      c->is_chosen = true;
     else
       c->is_chosen = rng_below(random, 2) == 0;
   }
@@ -130,21 +130,21 @@ static struct fate scatter(struct volume_file *f, struct rng *random, int leaves
 }
 
 /* Returns whether the file has a single change, which either survives whole or is lost whole. */
-static int is_one_step(const struct volume_file *f)
+static bool is_one_step(const struct volume_file *f)
 {
   const struct change *first = changes_of(f)[0];
   return changes_count(f) == 1 && !first->has_failed && (first->size < 0 || first->saved == 0);
 }
 
 static struct fate draw_fate(struct volume_file *f, struct rng *random, struct rng *scattering,
-                             int leaves_zeros)
+                             bool leaves_zeros)
 {
   const size_t calls = count_calls(f);
   const size_t survivors = calls > 0 ? draw_survivors(random, calls - (leaves_zeros ? 1 : 0)) : 0;
   const struct fate fate = {choose_calls(f, survivors), leaves_zeros};
-  const int has_dropped =
+  const bool has_dropped =
     calls > 0 && rng_below(random, 2) == 0 && drop_out_of_order(f, fate.sized, random);
-  const int may_scatter = leaves_zeros || (survivors == calls && !has_dropped);
+  const bool may_scatter = leaves_zeros || (survivors == calls && !has_dropped);
   if (may_scatter && !is_one_step(f) && rng_below(scattering, leaves_zeros ? 8 : 2) == 0)
     return scatter(f, scattering, leaves_zeros);
   return fate;
@@ -178,10 +178,10 @@ static struct crash_losses undo_changes(struct volume *v, struct volume_file *f,
       counted = c->mark;
       lost.zero_tails |= c->size >= 0 && c->size < size && c->end > c->size && !c->has_failed;
     } else {
-      f->has_reached_disk = 1;
+      f->has_reached_disk = true;
     }
   }
-  (void)blocks_set(&f->written, changes_pages(size), INT64_MAX, 0);
+  (void)blocks_set(&f->written, changes_pages(size), INT64_MAX, false);
   return lost;
 }
 
@@ -189,13 +189,13 @@ static void restart(struct volume *v)
 {
   for (struct volume_file *f = nullptr; (f = v->host->next(v, f)) != nullptr;) {
     changes_drop_all(f);
-    f->has_unseen_error = 0;
+    f->has_unseen_error = false;
     f->is_freed &= f->is_unlinked;
   }
-  v->has_unseen_error = 0;
+  v->has_unseen_error = false;
 }
 
-struct crash_losses crash_volume(struct volume *v, uint64_t seed, int leaves_zeros)
+struct crash_losses crash_volume(struct volume *v, uint64_t seed, bool leaves_zeros)
 {
   struct rng random, scattering;
   rng_init(&random, seed, "power");
@@ -292,7 +292,7 @@ static int zero_log(struct volume *v, struct volume_file *f, struct rng *random)
   return 1;
 }
 
-struct crash_losses crash_logs(struct volume *v, struct rng *random, int leaves_zeros)
+struct crash_losses crash_logs(struct volume *v, struct rng *random, bool leaves_zeros)
 {
   struct crash_losses lost = {};
   for (struct volume_file *f = nullptr; (f = v->host->next(v, f)) != nullptr;) {

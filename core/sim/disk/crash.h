@@ -20,11 +20,11 @@ struct crash_losses {
 
 /* Simulates a power failure, and returns the losses. Afterwards everything that survived is
  * durable, and no sync error is pending. No file may be open during the call. */
-struct crash_losses crash_volume(struct volume *v, uint64_t seed, int leaves_zeros);
+struct crash_losses crash_volume(struct volume *v, uint64_t seed, bool leaves_zeros);
 
 /* Simulates a power failure for append-only files. The model is harsher than ext4: an append may be
  * torn at any byte, and any range of the unsynced bytes may read as zeros. Either all changes of
  * names survive, or none does. */
-struct crash_losses crash_logs(struct volume *v, struct rng *random, int leaves_zeros);
+struct crash_losses crash_logs(struct volume *v, struct rng *random, bool leaves_zeros);
 
 #endif

@@ -22,17 +22,17 @@ static int64_t used_length(struct volume *v, struct volume_file *f)
   return 0;
 }
 
-static int is_candidate(struct volume *v, struct volume_file *f, const char *pattern,
-                        int needs_sync)
+static bool is_candidate(struct volume *v, struct volume_file *f, const char *pattern,
+                         bool needs_sync)
 {
   if (!(f->was_synced || (f->has_reached_disk && !needs_sync)))
-    return 0;
+    return false;
   const char *path = v->host->path(f);
   return path != nullptr && disk_matches(pattern, path) && used_length(v, f) > 0;
 }
 
 static struct volume_file *choose_among(struct volume *v, unsigned number, const char *pattern,
-                                        int needs_sync)
+                                        bool needs_sync)
 {
   unsigned count = 0;
   struct volume_file *f = nullptr;
@@ -52,15 +52,15 @@ static struct volume_file *choose_among(struct volume *v, unsigned number, const
 static struct volume_file *choose(struct volume *v, uint16_t number, const char *pattern)
 {
   struct volume_file *f =
-    number < UINT16_MAX / 4 * 3 ? choose_among(v, number, pattern, 1) : nullptr;
-  return f != nullptr ? f : choose_among(v, number, pattern, 0);
+    number < UINT16_MAX / 4 * 3 ? choose_among(v, number, pattern, true) : nullptr;
+  return f != nullptr ? f : choose_among(v, number, pattern, false);
 }
 
-static int is_still_damaged(struct volume *v, const struct volume_repair *r)
+static bool is_still_damaged(struct volume *v, const struct volume_repair *r)
 {
   char byte;
   if (r->file == nullptr || v->host->path(r->file) == nullptr)
-    return 0;
+    return false;
   const int64_t size = v->host->size(r->file);
   if (r->mask == 0 || size <= r->at)
     return r->mask == 0 && size == r->at;

@@ -4,7 +4,7 @@ enum { DIGITS = 2 };
 
 /* Returns whether the pattern matches the whole path. After a mismatch, it backtracks and lets the
  * last star match one more character. */
-static int matches_whole(const char *pattern, const char *path)
+static bool matches_whole(const char *pattern, const char *path)
 {
   const char *after_star = nullptr, *star_end = nullptr;
   while (*path != '\0') {
@@ -18,20 +18,20 @@ static int matches_whole(const char *pattern, const char *path)
       pattern = after_star;
       path = ++star_end;
     } else {
-      return 0;
+      return false;
     }
   }
   return pattern[strspn(pattern, "*")] == '\0';
 }
 
-int disk_matches(const char *pattern, const char *path)
+bool disk_matches(const char *pattern, const char *path)
 {
   if (*pattern == '\0')
-    return 1;
+    return true;
   for (const char *name = path; *name != '\0'; name++)
     if ((name == path || name[-1] == '/') && matches_whole(pattern, name))
-      return 1;
-  return 0;
+      return true;
+  return false;
 }
 
 static size_t length_of(const char *rule)
@@ -52,12 +52,12 @@ enum disk_outcome disk_look_up(struct slice rules, enum disk_call call, const ch
   return (enum disk_outcome)found;
 }
 
-int disk_is_full(struct slice rules)
+bool disk_is_full(struct slice rules)
 {
   for (size_t at = 0; at < rules.length; at += length_of(rules.data + at))
     if (rules.data[at + 1] - '0' == DISK_FULL)
-      return 1;
-  return 0;
+      return true;
+  return false;
 }
 
 int disk_set_rule(struct bytes *rules, enum disk_call call, enum disk_outcome outcome,

@@ -35,17 +35,17 @@ enum disk_outcome {
 
 /* Returns whether a pattern matches the last components of a path. A star matches any characters
  * within one component. The empty pattern matches every path. */
-int disk_matches(const char *pattern, const char *path);
+bool disk_matches(const char *pattern, const char *path);
 
 /* Returns the outcome that the rules give a call, ignoring the rules with DISK_FULL. Pass an empty
  * path for a file without a name. */
 enum disk_outcome disk_look_up(struct slice rules, enum disk_call call, const char *path);
 
-int disk_is_full(struct slice rules);
+bool disk_is_full(struct slice rules);
 
 /* Replaces the rule for a call and a pattern. Returns 0, or -1 on out of memory. */
-int disk_set_rule(struct bytes *rules, enum disk_call call, enum disk_outcome outcome,
-                  const char *pattern);
+[[nodiscard]] int disk_set_rule(struct bytes *rules, enum disk_call call, enum disk_outcome outcome,
+                                const char *pattern);
 
 /* See sim/disk/damage.h. */
 enum disk_damage_kind { DISK_FLIP_BIT, DISK_CUT_FILE, DISK_REPAIR };

@@ -23,6 +23,6 @@ struct disk_step {
 
 /* Appends the step in the format above, followed by a zero byte. Returns 0, or -1 on out of
  * memory. */
-int disk_trace_format(struct bytes *to, const struct disk_step *step);
+[[nodiscard]] int disk_trace_format(struct bytes *to, const struct disk_step *step);
 
 #endif

@@ -11,16 +11,16 @@ enum { VOLUME_PAGE = 4096, VOLUME_AGES = 7 };
 /* A file or a folder. A zeroed struct is valid, and describes a file whose current bytes are
  * durable. */
 struct volume_file {
-  int is_in_memory;     /* the host sets this for a file that uses no disk blocks */
-  int was_synced;       /* a sync of the file has succeeded at least once */
-  int has_reached_disk; /* a sync or the background write-back has written some change */
-  int has_lost_writes;  /* the latest power failure undid some of the file's changes */
-  int is_freed;         /* volume_free_blocks has released the file's blocks */
+  bool is_in_memory;     /* the host sets this for a file that uses no disk blocks */
+  bool was_synced;       /* a sync of the file has succeeded at least once */
+  bool has_reached_disk; /* a sync or the background write-back has written some change */
+  bool has_lost_writes;  /* the latest power failure undid some of the file's changes */
+  bool is_freed;         /* volume_free_blocks has released the file's blocks */
 
   /* The rest is private. */
-  int is_unlinked;      /* the file has no name for good, so its changes need no undo records */
-  int is_counted;       /* `taken` and `written` have been initialized */
-  int has_unseen_error; /* a write to the disk has failed, and no sync has reported that yet */
+  bool is_unlinked;      /* the file has no name for good, so its changes need no undo records */
+  bool is_counted;       /* `taken` and `written` have been initialized */
+  bool has_unseen_error; /* a write to the disk has failed, and no sync has reported that yet */
   uint64_t failures, made_mark, named_mark;
   struct bytes changes; /* see changes.h */
   struct map saved_whole;
@@ -43,7 +43,7 @@ struct volume;
 
 struct volume_host {
   int never_preallocates; /* files have no preallocated space, so zeros at their end are data */
-  int is_never_emptied;   /* damage never empties a file, since an empty log looks like a new log */
+  bool is_never_emptied;  /* damage never empties a file, since an empty log looks like a new log */
 
   /* Returns the file after `f`, in a fixed order. Returns the first file if `f` is NULL, and NULL
    * after the last file. */
@@ -66,7 +66,7 @@ struct volume_host {
 
   /* Frees the undo record of a change of a name. If `is_durable` is 0, it first undoes the
    * change. */
-  void (*end_name)(struct volume_name *n, int is_durable);
+  void (*end_name)(struct volume_name *n, bool is_durable);
 
   /* Announces the writes that the host only detects afterwards, such as writes to a mapped file.
    * This callback may be NULL. */
@@ -89,11 +89,11 @@ struct volume_repair {
  * `free_blocks` and `failures`. */
 struct volume {
   const struct volume_host *host;
-  int is_full;
+  bool is_full;
   int64_t free_blocks; /* the blocks that were freed since the volume became full */
   uint64_t failures;   /* counts the times that a failed sync has lost writes of a file */
 
-  int has_unseen_error;
+  bool has_unseen_error;
   uint64_t mark;
   struct volume_name *oldest, *newest; /* the journal: changes of names that are not durable yet */
   size_t name_count;

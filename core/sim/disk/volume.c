@@ -44,10 +44,10 @@ static void count_blocks(struct volume *v, struct volume_file *f)
 {
   if (f->is_counted)
     return;
-  f->is_counted = 1;
+  f->is_counted = true;
   for (int64_t at, hole = 0; (at = v->host->find_data(f, hole, &hole)) >= 0;) {
-    (void)blocks_set(&f->taken, at / PAGE, changes_pages(hole), 1);
-    (void)blocks_set(&f->written, at / PAGE, changes_pages(hole), 1);
+    (void)blocks_set(&f->taken, at / PAGE, changes_pages(hole), true);
+    (void)blocks_set(&f->written, at / PAGE, changes_pages(hole), true);
   }
 }
 
@@ -64,7 +64,7 @@ int64_t volume_blocks(struct volume *v, struct volume_file *f)
   return blocks_count(&f->taken, 0, INT64_MAX);
 }
 
-void volume_set_full(struct volume *v, int is_full)
+void volume_set_full(struct volume *v, bool is_full)
 {
   if (is_full == v->is_full)
     return;
@@ -99,21 +99,21 @@ int volume_reserve(struct volume *v, struct volume_file *f, int64_t at, int64_t 
   count_blocks(v, f);
   if (v->is_full && !f->is_in_memory)
     v->free_blocks = max(v->free_blocks - (end - first) + blocks_count(&f->taken, first, end), 0);
-  return blocks_set(&f->taken, first, end, 1);
+  return blocks_set(&f->taken, first, end, true);
 }
 
 void volume_unlink(struct volume *v, struct volume_file *f)
 {
   count_blocks(v, f);
   changes_drop_all(f);
-  f->is_unlinked = 1;
+  f->is_unlinked = true;
 }
 
 void volume_free_blocks(struct volume *v, struct volume_file *f)
 {
   if (v->is_full && !f->is_in_memory && !f->is_freed)
     v->free_blocks += volume_blocks(v, f);
-  f->is_freed = 1;
+  f->is_freed = true;
 }
 
 void volume_free_file(struct volume *v, struct volume_file *f)
@@ -154,7 +154,7 @@ static int keep(struct volume *v, struct volume_file *f, struct change *c, int64
 /* All pages of a small write share one mark, so that most power failures do not tear the write. */
 int volume_write(struct volume *v, struct volume_file *f, int64_t size, int64_t at, int64_t count)
 {
-  const int is_short = count <= (at >= size ? MAX_WHOLE_APPEND : PAGE);
+  const bool is_short = count <= (at >= size ? MAX_WHOLE_APPEND : PAGE);
   const size_t before = changes_count(f);
   int result = 0;
   count_blocks(v, f);
@@ -232,7 +232,7 @@ static void commit(struct volume *v, uint64_t mark)
       v->newest = nullptr;
     v->name_count--;
     v->held_blocks -= n->held_blocks;
-    v->host->end_name(n, 1);
+    v->host->end_name(n, true);
   }
 }
 
@@ -252,7 +252,7 @@ static void make_room_in_journal(struct volume *v)
 }
 
 void volume_rename(struct volume *v, struct volume_name *n, struct volume_file *from,
-                   struct volume_file *to, int is_same_call)
+                   struct volume_file *to, bool is_same_call)
 {
   is_same_call = is_same_call && v->newest != nullptr;
   if (!is_same_call)
@@ -264,7 +264,7 @@ void volume_rename(struct volume *v, struct volume_name *n, struct volume_file *
   if (from != nullptr)
     from->named_mark = n->mark;
   if (to != nullptr) {
-    to->is_unlinked = 0; /* the file may have been created without a name */
+    to->is_unlinked = false; /* the file may have been created without a name */
     to->named_mark = n->mark;
     to->made_mark = to->made_mark != 0 ? to->made_mark : n->mark;
   }
@@ -274,7 +274,7 @@ void volume_rename(struct volume *v, struct volume_name *n, struct volume_file *
   v->held_blocks += n->held_blocks;
 }
 
-int volume_has_new_name(const struct volume *v, const struct volume_file *f)
+bool volume_has_new_name(const struct volume *v, const struct volume_file *f)
 {
   return v->oldest != nullptr && f->named_mark >= v->oldest->mark;
 }
@@ -288,10 +288,10 @@ void volume_reset(struct volume *v)
 
 /* --- syncs -------------------------------------------------------------- */
 
-static int is_covered(const struct change *c, const struct volume_sync *s)
+static bool is_covered(const struct change *c, const struct volume_sync *s)
 {
   if (c->mark > s->mark || c->has_failed)
-    return 0;
+    return false;
   return c->kind != CHANGE_WRITE ||
          (c->at / PAGE >= s->at / PAGE && c->at / PAGE < changes_pages(s->end));
 }
@@ -302,14 +302,14 @@ static uint64_t settle(struct volume_file *f, const struct volume_sync *s)
 {
   struct change **all = changes_of(f);
   uint64_t journaled = 0;
-  int is_size_durable = 0;
+  bool is_size_durable = false;
   for (size_t i = 0; i < changes_count(f); i++)
     all[i]->is_chosen = is_covered(all[i], s);
   changes_choose_covered(f);
   for (size_t i = changes_count(f); i-- > 0;) {
     struct change *c = all[i];
     if (c->is_chosen) {
-      f->has_reached_disk = 1;
+      f->has_reached_disk = true;
       is_size_durable |= c->size >= 0;
       if (journaled == 0 && (c->size >= 0 || c->block != BLOCK_WRITTEN))
         journaled = c->mark;
@@ -329,7 +329,7 @@ static void settle_all(struct volume *v, uint64_t mark)
     (void)settle(f, &all);
 }
 
-static int is_of_disk(const struct volume_sync *s)
+static bool is_of_disk(const struct volume_sync *s)
 {
   return s->scope == VOLUME_DISK || s->scope == VOLUME_SILENT;
 }
@@ -337,7 +337,7 @@ static int is_of_disk(const struct volume_sync *s)
 void volume_begin_sync(struct volume *v, struct volume_sync *s)
 {
   struct volume_file *f = s->file;
-  s->has_failed = 0;
+  s->has_failed = false;
   s->mark = s->names_mark = v->mark;
   s->failures = f != nullptr ? f->failures : v->failures;
   if (f != nullptr) {
@@ -348,28 +348,28 @@ void volume_begin_sync(struct volume *v, struct volume_sync *s)
     map_free(&f->saved_whole);
 }
 
-int volume_must_write(const struct volume *v, const struct volume_sync *s,
-                      const struct volume_file *f)
+bool volume_must_write(const struct volume *v, const struct volume_sync *s,
+                       const struct volume_file *f)
 {
   if (f == nullptr)
     return v->oldest != nullptr;
   for (size_t i = changes_count(f); i-- > 0;)
     if (changes_of(f)[i]->kind == CHANGE_WRITE && is_covered(changes_of(f)[i], s))
-      return 1;
-  return 0;
+      return true;
+  return false;
 }
 
 void volume_fail_sync(struct volume *v, struct volume_sync *s, struct volume_file *f)
 {
-  int has_lost = 0;
+  bool has_lost = false;
   s->has_failed = !is_of_disk(s);
   for (size_t i = 0; f != nullptr && i < changes_count(f); i++) {
     struct change *c = changes_of(f)[i];
     if (c->kind == CHANGE_WRITE && is_covered(c, s))
-      c->has_failed = has_lost = 1;
+      c->has_failed = has_lost = true;
   }
   if (has_lost) {
-    f->has_unseen_error = v->has_unseen_error = 1;
+    f->has_unseen_error = v->has_unseen_error = true;
     f->failures++;
     v->failures++;
   }
@@ -377,14 +377,14 @@ void volume_fail_sync(struct volume *v, struct volume_sync *s, struct volume_fil
 
 /* Returns whether an open file has an error to report, and clears that error. When a sync first
  * sees an error, the error is flagged on all files that are open at that time. */
-static int take_error(struct volume *v, struct volume_file *f, unsigned *errors)
+static bool take_error(struct volume *v, struct volume_file *f, unsigned *errors)
 {
   const unsigned bit = f != nullptr ? VOLUME_FILE_ERROR : VOLUME_DISK_ERROR;
-  int *is_unseen = f != nullptr ? &f->has_unseen_error : &v->has_unseen_error;
-  const int has_error = *is_unseen || (*errors & bit) != 0;
+  bool *is_unseen = f != nullptr ? &f->has_unseen_error : &v->has_unseen_error;
+  const bool has_error = *is_unseen || (*errors & bit) != 0;
   if (*is_unseen && v->host->flag_open_files != nullptr)
     v->host->flag_open_files(f, bit);
-  *is_unseen = 0;
+  *is_unseen = false;
   *errors &= ~bit;
   return has_error;
 }
@@ -397,13 +397,13 @@ int volume_end_sync(struct volume *v, const struct volume_sync *s, unsigned *err
     settle_all(v, s->mark);
   if (f != nullptr && !s->has_failed) {
     journaled = settle(f, s);
-    f->was_synced = 1;
+    f->was_synced = true;
   }
   if (!s->has_failed)
     commit(v, journaled > s->names_mark ? journaled : s->names_mark);
   if (s->scope == VOLUME_FOLDER || s->scope == VOLUME_SILENT)
     return s->has_failed ? -1 : 0;
-  const int has_failed_meanwhile = s->failures != (f != nullptr ? f->failures : v->failures);
+  const bool has_failed_meanwhile = s->failures != (f != nullptr ? f->failures : v->failures);
   return take_error(v, f, errors) || s->has_failed || has_failed_meanwhile ? -1 : 0;
 }
 

@@ -73,7 +73,7 @@ int volume_wrote(struct volume *v, struct volume_file *f, int64_t at, struct sli
 
 /* Sets whether the volume is full. A full volume can allocate only the blocks that were freed since
  * it became full. */
-void volume_set_full(struct volume *v, int is_full);
+void volume_set_full(struct volume *v, bool is_full);
 
 /* Returns how many bytes at the start of a range fit on the volume. */
 int64_t volume_room(struct volume *v, struct volume_file *f, int64_t at, int64_t count);
@@ -85,7 +85,8 @@ int64_t volume_retry_write(struct volume *v, struct volume_file *f, int64_t size
                            int64_t count);
 
 /* Reserves the blocks of a range, as fallocate does. Returns 0, or -1 on out of memory. */
-int volume_reserve(struct volume *v, struct volume_file *f, int64_t at, int64_t count);
+[[nodiscard]] int volume_reserve(struct volume *v, struct volume_file *f, int64_t at,
+                                 int64_t count);
 
 /* Returns the number of blocks that a file uses. The first call scans the file for data, so make
  * that call before the file is mapped. */
@@ -97,10 +98,10 @@ int64_t volume_blocks(struct volume *v, struct volume_file *f);
  * NULL for a new name, and `to` is NULL for a removed name. If `is_same_call` is set, the change
  * survives a power failure if and only if the previous change does. */
 void volume_rename(struct volume *v, struct volume_name *n, struct volume_file *from,
-                   struct volume_file *to, int is_same_call);
+                   struct volume_file *to, bool is_same_call);
 
 /* Returns whether the latest change of the file's names is not durable yet. */
-int volume_has_new_name(const struct volume *v, const struct volume_file *f);
+bool volume_has_new_name(const struct volume *v, const struct volume_file *f);
 
 /* Makes all changes of names durable. */
 void volume_commit(struct volume *v);
@@ -120,7 +121,7 @@ struct volume_sync {
   struct volume_file *file; /* NULL for the last three scopes */
   int64_t at, end;          /* the range of the file to sync */
 
-  int has_failed;
+  bool has_failed;
   uint64_t mark, names_mark, failures;
 };
 
@@ -130,8 +131,8 @@ void volume_begin_sync(struct volume *v, struct volume_sync *s);
 
 /* Returns whether a sync has pages of `f` to write or, if `f` is NULL, changes of names to commit.
  * A sync that has nothing to write cannot fail. */
-int volume_must_write(const struct volume *v, const struct volume_sync *s,
-                      const struct volume_file *f);
+bool volume_must_write(const struct volume *v, const struct volume_sync *s,
+                       const struct volume_file *f);
 
 /* Records that a sync fails to write the pages of `f`. `f` is the sync's own file, or any file if
  * the sync covers the whole disk. */
@@ -139,7 +140,7 @@ void volume_fail_sync(struct volume *v, struct volume_sync *s, struct volume_fil
 
 /* Ends a sync. `errors` points to the error bits of the open file on which the sync was called, and
  * the bit that the sync reports is cleared. Returns 0, or -1 if the program gets an error. */
-int volume_end_sync(struct volume *v, const struct volume_sync *s, unsigned *errors);
+[[nodiscard]] int volume_end_sync(struct volume *v, const struct volume_sync *s, unsigned *errors);
 
 /* Makes all changes of files and names durable at once. */
 void volume_sync_all(struct volume *v);

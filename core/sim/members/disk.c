@@ -68,7 +68,7 @@ static int64_t find_data(struct volume_file *state, int64_t at, int64_t *hole)
   return at < *hole ? at : -1;
 }
 
-static void end_name(struct volume_name *n, int is_durable)
+static void end_name(struct volume_name *n, bool is_durable)
 {
   struct renaming *r = (struct renaming *)n;
   if (!is_durable)
@@ -78,7 +78,7 @@ static void end_name(struct volume_name *n, int is_durable)
 }
 
 static const struct volume_host host = {.never_preallocates = 1,
-                                        .is_never_emptied = 1,
+                                        .is_never_emptied = true,
                                         .next = next_file,
                                         .path = path_of,
                                         .size = size_of,

@@ -51,7 +51,7 @@ void disk_free(struct disk *d);
 
 /* As platform.h says. */
 struct file *disk_open(struct disk *d, struct slice name, struct error *e);
-int disk_list(const struct disk *d, struct bytes *names, struct error *e);
+[[nodiscard]] int disk_list(const struct disk *d, struct bytes *names, struct error *e);
 void disk_remove(struct disk *d, struct slice name);
 
 /* Decides which data survive a kill: see crash_logs. All files must be closed. */
@@ -68,9 +68,9 @@ struct slice disk_content(const struct disk *d, struct slice name);
 
 /* Replaces or creates a closed file, durably. Returns 0, or -1 if it is open or on out of
  * memory. */
-int disk_replace(struct disk *d, struct slice name, struct slice content);
+[[nodiscard]] int disk_replace(struct disk *d, struct slice name, struct slice content);
 
 /* Removes a closed file, durably. Returns 0, or -1 if it is open. */
-int disk_delete(struct disk *d, struct slice name);
+[[nodiscard]] int disk_delete(struct disk *d, struct slice name);
 
 #endif

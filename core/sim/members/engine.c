@@ -31,7 +31,7 @@ struct engine {
   struct process process;
   struct bytes program; /* its command line, and the ctime of the program's file */
   struct worker *idle;
-  int is_native;
+  bool is_native;
   enum ending ending; /* why the engine last ended */
   uint64_t turns;
 };

@@ -24,11 +24,11 @@ void engine_release_worker(struct worker *w);
 
 /* Sends a turn and a newline to a worker, without blocking. If the pipe is full, engine_read writes
  * the rest. Returns 0, or -1 on out of memory. */
-int engine_send(struct worker *w, struct slice turn);
+[[nodiscard]] int engine_send(struct worker *w, struct slice turn);
 
 /* Waits for the next `count` bytes from a worker. They are valid until the next call. Returns 0, or
  * -1 with `e` filled if the engine has ended or an interrupt came. */
-int engine_read(struct worker *w, size_t count, struct slice *bytes, struct error *e);
+[[nodiscard]] int engine_read(struct worker *w, size_t count, struct slice *bytes, struct error *e);
 
 /* Returns why the engine of a group failed. Call it after engine_take_worker or engine_read has
  * failed. */
@@ -39,7 +39,7 @@ enum ending engine_ending(int group);
  * never run at once, so a second processor would only add slow wake-ups. Now and then we unpin the
  * thread, so that the kernel can move it to a better processor. Returns -1 if the thread is not
  * pinned. */
-int engine_choose_processor(struct worker *w, enum turn_todo todo);
+[[nodiscard]] int engine_choose_processor(struct worker *w, enum turn_todo todo);
 
 /* Lets this thread run on any processor again. */
 void engine_unpin(void);

@@ -21,7 +21,7 @@ struct program {
   uint64_t starts;           /* how often the program has been started */
   uint64_t seed;             /* the random seed of the latest start */
   int64_t wake_us;           /* when the program wants to run, on its own clock */
-  int waits_for_timer;       /* `wake` is in the future, so it counts as a timer */
+  bool waits_for_timer;      /* `wake` is in the future, so it counts as a timer */
   struct disk_damage damage; /* the damage to apply in a TURN_DAMAGE */
   const char *damaged;       /* the pattern of the files that it may affect */
   struct bytes turn;
@@ -108,7 +108,7 @@ static void take_disk_notes(struct member *m, struct slice rest)
     if (rest.data[0] == TURN_NOTE_DISK && end >= rest.data + 3) {
       const unsigned call = (unsigned)(rest.data[1] - '0'),
                      outcome = (unsigned)(rest.data[2] - '0');
-      const int had_failed = m->disk.has_failed;
+      const bool had_failed = m->disk.has_failed;
       if (call < DISK_CALLS && outcome < DISK_OUTCOMES)
         world_take_disk_call(m, (enum disk_call)call, (enum disk_outcome)outcome, rest.data + 3);
       if (m->disk.has_failed && !had_failed)

@@ -26,7 +26,7 @@ struct process {
 
 /* Starts the program words[0], from PATH if its name has no slash. The list ends with NULL. Returns
  * 0; or -1 with `e` filled, and then there is nothing to free. */
-int process_start(struct process *p, char *const *words, struct error *e);
+[[nodiscard]] int process_start(struct process *p, char *const *words, struct error *e);
 
 /* Kills and reaps the process if it runs, and frees its pipes and buffers. */
 void process_kill(struct process *p);
@@ -43,10 +43,10 @@ void process_hold(struct process *p);
 
 /* Queues a line and a newline for its input. Returns 0; or -1 on out of memory, and adds
  * nothing. */
-int process_feed(struct process *p, struct slice line);
+[[nodiscard]] int process_feed(struct process *p, struct slice line);
 
 /* Writes as much of the queued input as fits. Returns 0, or -1 if it has closed its input. */
-int process_flush(struct process *p);
+[[nodiscard]] int process_flush(struct process *p);
 
 /* The number of queued bytes. */
 static inline size_t process_backlog(const struct process *p)
@@ -64,13 +64,13 @@ void process_list(const struct process *p, struct pollfd *fds);
 /* Reads once from a stream. Returns 1 if it read something, 0 if nothing is there, -1 at the end,
  * or PROCESS_NO_MEMORY, which loses no data. */
 enum { PROCESS_NO_MEMORY = -2 };
-int process_read(struct process *p, enum process_stream stream);
+[[nodiscard]] int process_read(struct process *p, enum process_stream stream);
 
 /* Takes the next line of a stream, as lines_next does. The last line needs no newline. */
 enum lines_result process_next(struct process *p, enum process_stream stream, struct slice *line);
 
 /* For a process whose output has ended: reaps it, kills its children, and describes its end, as in
  * "exited with status 1". Returns 0, or -1 if it still runs after 0.1 s. */
-int process_ended(struct process *p, struct error *how);
+[[nodiscard]] int process_ended(struct process *p, struct error *how);
 
 #endif

@@ -4,7 +4,7 @@
 #include "node/tasks/task_errors.h"
 #include "sim/world.h"
 
-static int is_client(const struct world *w, struct slice name)
+static bool is_client(const struct world *w, struct slice name)
 {
   const struct endpoint *endpoint = network_find(&w->network, name);
   return endpoint != nullptr && endpoint->kind == ENDPOINT_CLIENT;

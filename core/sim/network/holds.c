@@ -33,7 +33,7 @@ static int keep(struct hold *hold, uint64_t id, struct slice line)
   return 1;
 }
 
-static int is_for(const struct hold *hold, struct slice line)
+static bool is_for(const struct hold *hold, struct slice line)
 {
   return hold->only_length == 0 ||
          slice_equal(shape_of(line).kind, (struct slice){hold->only, hold->only_length});
@@ -43,7 +43,7 @@ static enum interception intercept(void *ctx, const struct endpoint *src,
                                    const struct endpoint *dest, uint64_t id, struct slice line)
 {
   for (struct hold *hold = ((struct holds *)ctx)->newest; hold != nullptr; hold = hold->next) {
-    const int has_room = hold->kind == HOLD_ALL || hold->kept.length == 0;
+    const bool has_room = hold->kind == HOLD_ALL || hold->kept.length == 0;
     if (hold->src == src && hold->dest == dest && has_room && is_for(hold, line) &&
         keep(hold, id, line) && hold->kind != HOLD_COPY)
       return hold->kind == HOLD_DROP ? INTERCEPT_DROP : INTERCEPT_HOLD;

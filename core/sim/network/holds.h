@@ -34,7 +34,7 @@ uint64_t holds_caught(const struct holds *h, uint64_t number, uint64_t *id);
 
 /* Ends the hold with this number, if it exists. The held messages arrive at once and in their
  * order, unless it is a HOLD_DROP. Returns 0, or -1 on out of memory. */
-int holds_end(struct holds *h, uint64_t number);
+[[nodiscard]] int holds_end(struct holds *h, uint64_t number);
 
 void holds_free(struct holds *h);
 

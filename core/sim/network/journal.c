@@ -8,9 +8,9 @@
 static void record_line(struct network *n, const struct endpoint *src, struct slice line)
 {
   const struct slice after_data = SLICE("\"}}"); /* the cut must come before this suffix */
-  const int is_cut = n->options.has_servers && !n->has_whole_journal &&
-                     src->kind == ENDPOINT_NODE &&
-                     line.length > JOURNAL_LONG_LINE_BYTES + after_data.length;
+  const bool is_cut = n->options.has_servers && !n->has_whole_journal &&
+                      src->kind == ENDPOINT_NODE &&
+                      line.length > JOURNAL_LONG_LINE_BYTES + after_data.length;
   if (is_cut)
     line.length = JOURNAL_LONG_LINE_BYTES;
   while (is_cut && line.data[line.length - 1] == '\\')

@@ -9,7 +9,7 @@ enum { JOURNAL_BYTES = 40 << 20 }; /* the size at which the journal stops growin
 
 enum { JOURNAL_LONG_LINE_BYTES = 2000 };
 
-static inline int journal_is_long_request(const struct endpoint *src, struct slice line)
+static inline bool journal_is_long_request(const struct endpoint *src, struct slice line)
 {
   return line.length > JOURNAL_LONG_LINE_BYTES && src->kind == ENDPOINT_CLIENT;
 }

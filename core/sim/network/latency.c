@@ -23,7 +23,7 @@ int64_t latency_draw_us(const struct latency *l, struct rng *random)
  * message between two nodes, the pipe sometimes stalls, like a process that waits for a CPU; many
  * races need such a stall. Messages from or to a service do not stall, because that would delay all
  * nodes for longer than in Maelstrom. */
-static int64_t pass_pipe(struct network *n, struct endpoint *src, int is_nodes)
+static int64_t pass_pipe(struct network *n, struct endpoint *src, bool is_nodes)
 {
   const double stalls = 0.02, long_part = 20, short_part = (1 - stalls * long_part) / (1 - stalls);
   const double part = !is_nodes ? 1 : rng_unit(&n->pipe_random) < stalls ? long_part : short_part;
@@ -41,16 +41,16 @@ enum { SPIKE_BASE_US = 10000 };
 int64_t latency_due_us(struct network *n, struct endpoint *src, const struct endpoint *dest,
                        int64_t left_us)
 {
-  const int is_nodes = src->kind == ENDPOINT_NODE && dest->kind == ENDPOINT_NODE;
+  const bool is_nodes = src->kind == ENDPOINT_NODE && dest->kind == ENDPOINT_NODE;
   if (n->is_fast)
     return pass_pipe(n, src, is_nodes);
-  const int is_exposed = !network_is_spared(src, dest);
+  const bool is_exposed = !network_is_spared(src, dest);
   const int64_t link_us =
     links_latency_us(&n->links, links_key(src->index, dest->index), &src->uplink, &dest->uplink);
   const double stretch = 10, least = 100000;
   double us = (double)(link_us >= 0 ? link_us : latency_draw_us(&n->options.latency, &n->random));
   us += (double)links_jitter_us(&n->links);
-  const int is_spiked = is_exposed && network_is_weak(NETWORK_SPIKE, src, dest);
+  const bool is_spiked = is_exposed && network_is_weak(NETWORK_SPIKE, src, dest);
   const double spike = is_spiked ? n->weak_faults[NETWORK_SPIKE] : n->faults[NETWORK_SPIKE];
   if (spike > 0 && is_exposed) {
     const double missing = fmax(0, (double)(SPIKE_BASE_US - n->options.latency.mean_us));

@@ -37,7 +37,7 @@ struct links {
 void links_free(struct links *l);
 
 /* Makes room for the latencies between regions. Returns 0, or -1 on out of memory. */
-int links_set_regions(struct links *l, size_t count);
+[[nodiscard]] int links_set_regions(struct links *l, size_t count);
 
 /* Returns the key of the link from one endpoint to another, given their indexes. */
 static inline uint64_t links_key(size_t src, size_t dest)
@@ -47,7 +47,7 @@ static inline uint64_t links_key(size_t src, size_t dest)
 
 /* Sets the latency of one link. The latency must be at most 2^31 - 2 microseconds. Returns 0, or -1
  * on out of memory. */
-int links_set_latency(struct links *l, uint64_t key, int64_t latency_us);
+[[nodiscard]] int links_set_latency(struct links *l, uint64_t key, int64_t latency_us);
 
 /* Returns the latency of a link without jitter: its own latency, or else the latency between its
  * regions. Returns -1 if neither is set. */

@@ -70,7 +70,7 @@ static void free_message(struct message *m)
 /* Ends the wait for a client's message. The early ones follow it. */
 static void stop_waiting(struct endpoint *e)
 {
-  e->is_waiting = 0;
+  e->is_waiting = false;
   while (e->early.first != nullptr) {
     struct heap_item *item = heap_pop(&e->early);
     heap_insert(&e->queue, item, item->deadline_us);

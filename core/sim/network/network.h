@@ -25,7 +25,8 @@ struct endpoint *network_add(struct network *n, enum endpoint_kind kind, struct 
 struct endpoint *network_find(const struct network *n, struct slice name);
 
 /* Sends a line (its newline is dropped). Returns 0, or -1 on out of memory. */
-int network_send(struct network *n, struct endpoint *src, struct endpoint *dest, struct slice line);
+[[nodiscard]] int network_send(struct network *n, struct endpoint *src, struct endpoint *dest,
+                               struct slice line);
 
 /* Makes an intercepted message due now. Returns as network_send. */
 int network_put_back(struct endpoint *src, struct endpoint *dest, uint64_t id, struct slice line);

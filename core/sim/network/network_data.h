@@ -41,11 +41,11 @@ struct endpoint {
   struct bytes name; /* zero-terminated */
   void (*deliver)(void *ctx, struct slice line);
   void *ctx;
-  int is_closed;    /* messages to it are dropped */
-  int is_paused;    /* messages to it wait */
-  int is_waiting;   /* messages to it wait until a client's message has arrived */
-  int is_spared;    /* no fault affects a message between two spared endpoints */
-  int is_outside;   /* a service whose messages NETWORK_PEER_LOSS drops, as if it were a node */
+  bool is_closed;   /* messages to it are dropped */
+  bool is_paused;   /* messages to it wait */
+  bool is_waiting;  /* messages to it wait until a client's message has arrived */
+  bool is_spared;   /* no fault affects a message between two spared endpoints */
+  bool is_outside;  /* a service whose messages NETWORK_PEER_LOSS drops, as if it were a node */
   int64_t delay_us; /* the mean latency of a client's messages to nodes */
   int64_t piped_us; /* when its last message leaves its pipe */
 
@@ -105,10 +105,10 @@ struct network_options {
   struct latency latency;
   int head_of_line;
   uint64_t seed;
-  int64_t pipe_us; /* the mean time that a message between servers spends in pipes */
-  int sleeps_ms;   /* waits above 1 ms are rounded down to whole milliseconds, as in Maelstrom */
-  int is_large;    /* the journal omits the long lines of clients, which would fill it */
-  int has_servers; /* the journal truncates the `data` of the servers' long TCP segments */
+  int64_t pipe_us;  /* the mean time that a message between servers spends in pipes */
+  int sleeps_ms;    /* waits above 1 ms are rounded down to whole milliseconds, as in Maelstrom */
+  bool is_large;    /* the journal omits the long lines of clients, which would fill it */
+  bool has_servers; /* the journal truncates the `data` of the servers' long TCP segments */
 };
 
 struct network {
@@ -125,7 +125,7 @@ struct network {
   double weak_faults[NETWORK_FAULTS];
   struct links links;
   /* while set, messages are delayed only by the pipes, and none is lost at random */
-  int is_fast;
+  bool is_fast;
   struct traffic *traffic; /* NULL if the traffic is not measured */
   struct long_body *body;  /* the body of the latest long line from a client, or NULL */
   struct bytes joined;     /* holds such a long line while it is being delivered */
@@ -149,7 +149,7 @@ struct network {
   uint64_t fingerprint;    /* a hash of all messages and their times */
   struct pileup pileup;    /* messages that were sent and not yet read */
   struct bytes *journal;   /* NULL, or where each event is written as a line of JSON */
-  int has_whole_journal;   /* the journal does not cut long segments */
+  bool has_whole_journal;  /* the journal does not cut long segments */
   int64_t journal_full_us; /* when the journal reached its limit; 0 before that */
   uint64_t journaled_ids;  /* the journal has no message with this id or a higher one */
   struct bytes drops;      /* the messages of the journal that were dropped, see drops.h */

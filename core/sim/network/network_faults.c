@@ -27,13 +27,13 @@ uint64_t network_cut_losses(const struct endpoint *receiver, const struct endpoi
   return (uintptr_t)map_get(&receiver->network->cut_losses, link_of(receiver, sender));
 }
 
-int network_is_cut(const struct endpoint *receiver, const struct endpoint *sender)
+bool network_is_cut(const struct endpoint *receiver, const struct endpoint *sender)
 {
   if (network_is_spared(receiver, sender))
-    return 0;
+    return false;
   struct network *n = receiver->network;
   const uint64_t link = link_of(receiver, sender);
-  const int has_cut = n->cuts.count > 0 && map_get(&n->cuts, link) != nullptr;
+  const bool has_cut = n->cuts.count > 0 && map_get(&n->cuts, link) != nullptr;
   if (has_cut)
     (void)map_set(&n->cut_losses, link, (void *)((uintptr_t)map_get(&n->cut_losses, link) + 1));
   return (n->walls.newest != nullptr && walls_block(&n->walls, receiver->index, sender->index)) ||
@@ -56,22 +56,22 @@ int network_draw_fault(struct network *n, enum network_fault fault)
   return 1;
 }
 
-int network_is_weak(enum network_fault fault, const struct endpoint *src,
-                    const struct endpoint *dest)
+bool network_is_weak(enum network_fault fault, const struct endpoint *src,
+                     const struct endpoint *dest)
 {
   return src != dest && walls_block(&src->network->weak[fault], dest->index, src->index);
 }
 
 /* Decides at random whether a loss fault drops a message between servers. */
-static int is_lost_by_fault(struct network *n, const struct endpoint *src,
-                            const struct endpoint *dest)
+static bool is_lost_by_fault(struct network *n, const struct endpoint *src,
+                             const struct endpoint *dest)
 {
-  const int is_peers = (src->kind == ENDPOINT_NODE || src->is_outside) &&
-                       (dest->kind == ENDPOINT_NODE || dest->is_outside);
+  const bool is_peers = (src->kind == ENDPOINT_NODE || src->is_outside) &&
+                        (dest->kind == ENDPOINT_NODE || dest->is_outside);
   if (n->weak[NETWORK_LOSS].newest != nullptr &&
       rng_unit(&n->fault_random[NETWORK_LOSS]) < n->weak_faults[NETWORK_LOSS] &&
       network_is_weak(NETWORK_LOSS, src, dest))
-    return 1;
+    return true;
   return network_draw_fault(n, NETWORK_LOSS) ||
          (is_peers && network_draw_fault(n, NETWORK_PEER_LOSS));
 }

@@ -6,7 +6,8 @@
 
 /* Makes `receiver` drop the messages from `sender`. A link can be cut several times, and stays cut
  * until every cut is undone. Returns 0, or -1 on out of memory. */
-int network_cut(struct network *n, const struct endpoint *receiver, const struct endpoint *sender);
+[[nodiscard]] int network_cut(struct network *n, const struct endpoint *receiver,
+                              const struct endpoint *sender);
 
 /* Undoes one network_cut of the link from `sender` to `receiver`. */
 void network_mend(struct network *n, const struct endpoint *receiver,
@@ -19,22 +20,22 @@ uint64_t network_cut_losses(const struct endpoint *receiver, const struct endpoi
 void network_heal(struct network *n);
 
 /* Returns whether the messages between two endpoints are exempt from faults. */
-static inline int network_is_spared(const struct endpoint *a, const struct endpoint *b)
+static inline bool network_is_spared(const struct endpoint *a, const struct endpoint *b)
 {
   return a->is_spared && b->is_spared;
 }
 
 /* Returns whether a cut or a wall drops a message, and counts the drop. On out of memory, the drop
  * may go uncounted. */
-int network_is_cut(const struct endpoint *receiver, const struct endpoint *sender);
+bool network_is_cut(const struct endpoint *receiver, const struct endpoint *sender);
 
 /* Decides at random whether a fault affects a message, and counts the message if it does. */
 int network_draw_fault(struct network *n, enum network_fault fault);
 
 /* Returns whether a fault that is limited to some links is active on the link from `src` to `dest`.
  * If it is, the message is counted as affected. */
-int network_is_weak(enum network_fault fault, const struct endpoint *src,
-                    const struct endpoint *dest);
+bool network_is_weak(enum network_fault fault, const struct endpoint *src,
+                     const struct endpoint *dest);
 
 /* Decides at random whether a message between servers is lost. Returns the reason, or DROP_NONE if
  * the message is not lost. */

@@ -40,7 +40,7 @@ static uint64_t size_class(size_t length)
 static void add_string(struct fields *f, struct slice name, struct slice text)
 {
   const uint64_t hash = hash_bytes(name.data, name.length, 0);
-  const int is_type = slice_equal(name, SLICE("type"));
+  const bool is_type = slice_equal(name, SLICE("type"));
   if (is_type || slice_equal(name, SLICE("kind"))) {
     *(is_type ? &f->type : &f->kind) = text;
     f->hash += hash_bytes(text.data - 1, text.length + 1, hash);
@@ -60,8 +60,8 @@ static void add_field(struct fields *f, struct slice line, struct slice name, si
     return;
   }
   const uint64_t hash = hash_bytes(name.data, name.length, 0);
-  const int is_set = next < line.length &&
-                     (line.data[at] == 't' || (line.data[at] == '[' && line.data[next] != ']'));
+  const bool is_set = next < line.length &&
+                      (line.data[at] == 't' || (line.data[at] == '[' && line.data[next] != ']'));
   f->hash += is_set ? hash_u64(hash) : hash;
 }
 

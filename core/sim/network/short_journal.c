@@ -8,7 +8,7 @@ enum { LIST_BYTES = 100 }; /* a longer list of numbers is cut in a message to a 
 /* One line of the journal. */
 struct event {
   int64_t time_us, id;
-  int is_send;
+  bool is_send;
   struct slice src, dest, body; /* only for a send; the names are without their quotes */
 };
 
@@ -58,7 +58,7 @@ static int read_line(struct slice *text, struct slice *line)
   return 1;
 }
 
-static int is_digit(char c)
+static bool is_digit(char c)
 {
   return c >= '0' && c <= '9';
 }
@@ -154,7 +154,7 @@ static size_t string_length(struct slice text)
   return at < text.length ? at + 1 : text.length;
 }
 
-static int is_space(char c)
+static bool is_space(char c)
 {
   return c == ' ' || c == '\t' || c == '\r';
 }
@@ -240,7 +240,7 @@ static int write_fates(struct bytes *out, const struct fate *fate, int64_t start
   return result;
 }
 
-static int is_client(struct slice name)
+static bool is_client(struct slice name)
 {
   return name.length >= 2 && name.data[0] == 'c' && is_digit(name.data[1]);
 }

@@ -37,14 +37,14 @@ uint64_t walls_remove(struct walls *w, int64_t number)
   return blocked;
 }
 
-int walls_block(struct walls *w, size_t receiver, size_t sender)
+bool walls_block(struct walls *w, size_t receiver, size_t sender)
 {
-  int is_blocked = 0;
+  bool is_blocked = false;
   for (struct wall *wall = w->newest; wall != nullptr; wall = wall->older)
     if (receiver < wall->count && sender < wall->count &&
         (wall->roles[receiver] & WALL_RECEIVER) != 0 && (wall->roles[sender] & WALL_SENDER) != 0) {
       wall->blocked++;
-      is_blocked = 1;
+      is_blocked = true;
     }
   return is_blocked;
 }

@@ -36,6 +36,6 @@ uint64_t walls_remove(struct walls *w, int64_t number);
 
 /* Returns whether any wall blocks a message between the endpoints with these indexes. Each wall
  * that blocks the message counts it. */
-int walls_block(struct walls *w, size_t receiver, size_t sender);
+bool walls_block(struct walls *w, size_t receiver, size_t sender);
 
 #endif

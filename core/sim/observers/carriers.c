@@ -120,7 +120,7 @@ static struct carrier_field *add_field(struct carriers *c, struct number_found n
     c->problem = CARRIERS_NO_MEMORY;
     return nullptr;
   }
-  *f = (struct carrier_field){1, (int)(n.path & 1), c->numbers.type, .serial = ++c->fields_added,
+  *f = (struct carrier_field){true, (n.path & 1) != 0, c->numbers.type, .serial = ++c->fields_added,
                               .soonest_repeat_us = INT64_MAX};
   c->used |= bit_of(c, f);
   return f;
@@ -150,15 +150,15 @@ static void mark_delivered(struct carriers *c, const struct carried_value *v, in
 }
 
 /* Returns whether a field has already delivered a value from the sender to the receiver of `p`. */
-static inline int was_delivered(const struct carriers *c, const struct carried_value *v, int field,
-                                const struct passage *p)
+static inline bool was_delivered(const struct carriers *c, const struct carried_value *v, int field,
+                                 const struct passage *p)
 {
   if (v->arrivals[field] == nullptr || v->arrivals[field][p->to].at_us == 0)
-    return 0;
+    return false;
   if (v->arrivals[field][p->to].from == p->from)
-    return 1;
+    return true;
   const uintptr_t block = (uintptr_t)map_get(&c->repeats, block_of(c, v, field, p));
-  return (int)(block >> v->index % BLOCK_VALUES & 1);
+  return (block >> v->index % BLOCK_VALUES & 1) != 0;
 }
 
 /* Returns what had happened to the value `v` before this copy arrived in `field`, such as whether
@@ -294,16 +294,16 @@ void carriers_miss(struct carriers *c, struct slice line, size_t from, int64_t s
   }
 }
 
-int carriers_has(struct carriers *c, struct slice line, int64_t integer)
+bool carriers_has(struct carriers *c, struct slice line, int64_t integer)
 {
   if (scan(c, line) != 0)
-    return 0;
+    return false;
   for (size_t i = 0; i < numbers_count(&c->numbers); i++) {
     const struct number_found n = numbers_at(&c->numbers, i);
     if (n.integer == integer && map_get(&c->by_path, key_of(c, n)) != &ruled_out)
-      return 1;
+      return true;
   }
-  return 0;
+  return false;
 }
 
 size_t carriers_count(struct carriers *c, struct slice line)

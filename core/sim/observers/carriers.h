@@ -61,8 +61,8 @@ struct carried_value {
 };
 
 struct carrier_field {
-  int is_used; /* 1 if this slot holds a candidate, 0 if it is free */
-  int is_list; /* the field can hold several numbers */
+  bool is_used; /* whether this slot holds a candidate */
+  bool is_list; /* the field can hold several numbers */
   uint64_t type;
   size_t values;   /* how many distinct values the field has carried */
   uint32_t serial; /* `fields_added` when it became a candidate */
@@ -114,7 +114,7 @@ uint32_t carriers_take(struct carriers *c, struct slice line, const struct passa
 void carriers_miss(struct carriers *c, struct slice line, size_t from, int64_t sent_us);
 
 /* Returns whether a message has a client's value in a field that is not ruled out. */
-int carriers_has(struct carriers *c, struct slice line, int64_t integer);
+bool carriers_has(struct carriers *c, struct slice line, int64_t integer);
 
 /* Counts the clients' values in a message, ignoring the fields that are ruled out. */
 size_t carriers_count(struct carriers *c, struct slice line);
@@ -129,7 +129,7 @@ int64_t carriers_first_us(const struct carried_value *v, uint32_t mask, size_t n
 /* Traces a value, assuming that the fields in `mask` carry it. Sets out[node] to the value's first
  * arrival at each node, and adds the field of each such arrival to *first_fields. Returns 0, or -1
  * if a node sent the value before these fields had brought it to that node. */
-int carriers_trace(const struct carriers *c, const struct carried_value *v, uint32_t mask,
-                   struct reached *out, uint32_t *first_fields);
+[[nodiscard]] int carriers_trace(const struct carriers *c, const struct carried_value *v,
+                                 uint32_t mask, struct reached *out, uint32_t *first_fields);
 
 #endif

@@ -17,7 +17,7 @@ struct copies {
 void copies_free(struct copies *c);
 
 /* Records a node's "stored" statement. Returns 0, or -1 on out of memory. */
-int copies_store(struct copies *c, const struct statement *s, const char *node);
+[[nodiscard]] int copies_store(struct copies *c, const struct statement *s, const char *node);
 
 /* Checks a "counted" statement, which says that a node has stored a subject up to some number.
  * Returns whether that node has stated so itself. It also returns true if that node has made no

@@ -24,7 +24,7 @@ struct disk_calls {
 void disk_calls_free(struct disk_calls *d);
 
 /* Counts one call in the tally of its kind, outcome and path. Returns 0, or -1 on out of memory. */
-int disk_calls_add(struct disk_calls *d, enum disk_call call, enum disk_outcome outcome,
-                   const char *path, int64_t now_us);
+[[nodiscard]] int disk_calls_add(struct disk_calls *d, enum disk_call call,
+                                 enum disk_outcome outcome, const char *path, int64_t now_us);
 
 #endif

@@ -58,7 +58,7 @@ static struct fact *new_fact(struct facts *f, const struct statement *s, const c
 {
   const size_t size =
     sizeof(struct fact) + kept_length(s->subject) + kept_length(s->value) + kept_length(s->file);
-  const int has_room = s->value.length <= MAX_VALUE && f->long_bytes < MAX_LONG_BYTES;
+  const bool has_room = s->value.length <= MAX_VALUE && f->long_bytes < MAX_LONG_BYTES;
   const size_t more = has_room ? s->value.length - kept_length(s->value) : 0;
   struct fact *fact = malloc(size + more);
   if (fact == nullptr)
@@ -125,7 +125,7 @@ int facts_take(struct facts *f, const struct statement *s, const char *node, int
 {
   const uint64_t key = hash_of(s->subject, s->kind);
   struct fact *known = nullptr;
-  const int is_claim = s->kind == STATEMENT_CLAIM || s->kind == STATEMENT_REPLICA;
+  const bool is_claim = s->kind == STATEMENT_CLAIM || s->kind == STATEMENT_REPLICA;
   if (s->kind == STATEMENT_SERVING)
     return take_serving(f, s, node, now_us);
   if (s->kind == STATEMENT_STORED)

@@ -15,7 +15,7 @@ struct fact {
   const char *node;
   int64_t time_us;
   uint64_t count;    /* how many statements agree with this one, including itself */
-  int has_held;      /* for a "sometimes" statement: it was true at least once */
+  bool has_held;     /* for a "sometimes" statement: it was true at least once */
   struct fact *next; /* the next newer fact of the same kind */
 
   /* private */
@@ -44,7 +44,8 @@ void facts_free(struct facts *f);
 /* Checks and records a statement. `node` must stay valid. Returns 1 if the statement breaks an
  * invariant, 0 if not, and -1 on out of memory. Once the facts take 128 MiB, new subjects are no
  * longer recorded or checked. */
-int facts_take(struct facts *f, const struct statement *s, const char *node, int64_t now_us);
+[[nodiscard]] int facts_take(struct facts *f, const struct statement *s, const char *node,
+                             int64_t now_us);
 
 /* Empties the "serving" statements of a node that restarts. `node` must be the same pointer that
  * was passed to facts_take. */

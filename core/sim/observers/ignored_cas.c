@@ -33,17 +33,17 @@ void ignored_cas_forget(struct ignored_cas *c, const void *task)
 }
 
 /* Scripts and services write their messages without blanks, so a search finds a field. */
-static int has_text(struct slice line, const char *text)
+static bool has_text(struct slice line, const char *text)
 {
   return slice_find(line, slice_of(text)) < line.length;
 }
 
-static int is_store(struct slice name)
+static bool is_store(struct slice name)
 {
   return name.length > 3 && memcmp(name.data + name.length - 3, "-kv", 3) == 0;
 }
 
-static int is_acknowledgement(struct slice line, const char *request_type)
+static bool is_acknowledgement(struct slice line, const char *request_type)
 {
   char field[IGNORED_CAS_TYPE_BYTES + 16];
   (void)snprintf(field, sizeof field, "\"type\":\"%s_ok\"", request_type);
@@ -74,10 +74,10 @@ void ignored_cas_note_sent(struct ignored_cas *c, const void *task, struct slice
   }
 }
 
-int ignored_cas_has_failed(struct ignored_cas *c, const void *task, struct slice reply)
+bool ignored_cas_has_failed(struct ignored_cas *c, const void *task, struct slice reply)
 {
   if (state_of(c, task) != open_state(c))
-    return 0;
+    return false;
   (void)map_set(&c->tasks, (uintptr_t)task, read_state(c));
   return has_text(reply, "\"type\":\"error\"");
 }

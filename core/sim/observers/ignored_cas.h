@@ -44,7 +44,7 @@ void ignored_cas_note_sent(struct ignored_cas *c, const void *task, struct slice
 
 /* Looks at the reply to a task's call. Returns whether that call was a cas that has failed; the
  * caller then passes its place to ignored_cas_note_failure. */
-int ignored_cas_has_failed(struct ignored_cas *c, const void *task, struct slice reply);
+bool ignored_cas_has_failed(struct ignored_cas *c, const void *task, struct slice reply);
 
 /* Notes where a cas has failed in the handler of a request of this type. */
 void ignored_cas_note_failure(struct ignored_cas *c, const void *task, struct slice type,

@@ -68,7 +68,7 @@ static void widen(int64_t *min, int64_t *max, int64_t value)
 }
 
 /* Scripts and services write their messages without blanks, so a search finds a field. */
-static int is_time_out_error(struct slice reply)
+static bool is_time_out_error(struct slice reply)
 {
   return slice_find(reply, SLICE("\"type\":\"error\"")) < reply.length &&
          slice_find(reply, SLICE("\"code\":0")) < reply.length;

@@ -51,7 +51,7 @@ void measures_free(struct measures *m);
 /* Adds the number in a "measure" statement to the series of all nodes. Unless `group` is
  * MEASURES_ALL, it also adds the number to that group's series. `node` must stay valid. An invalid
  * statement is only counted in `refused_count`. Returns 0, or -1 on out of memory. */
-int measures_take(struct measures *m, const struct statement *s, const char *node, int group,
-                  int64_t now_us);
+[[nodiscard]] int measures_take(struct measures *m, const struct statement *s, const char *node,
+                                int group, int64_t now_us);
 
 #endif

@@ -18,7 +18,7 @@ enum { MAXRSS_BYTES = 1024 };
 
 static struct {
   pthread_mutex_t lock;
-  int is_started;
+  bool is_started;
   uint64_t max_bytes;
   char text[1024];
   size_t length;
@@ -55,7 +55,7 @@ static int start(void)
   (void)pthread_attr_setdetachstate(&attributes, PTHREAD_CREATE_DETACHED);
   (void)sigfillset(&all);
   (void)pthread_sigmask(SIG_SETMASK, &all, &before);
-  const int is_started = pthread_create(&thread, &attributes, poll_memory, nullptr) == 0;
+  const bool is_started = pthread_create(&thread, &attributes, poll_memory, nullptr) == 0;
   (void)pthread_sigmask(SIG_SETMASK, &before, nullptr);
   (void)pthread_attr_destroy(&attributes);
   return is_started;

@@ -59,7 +59,7 @@ static struct message_type *type_of(struct message_types *t, enum message_route 
     return type != nullptr && map_set(&t->by_name, key, type) == 0 ? type : nullptr;
   }
   if (t->rest[route] == nullptr && (t->rest[route] = add_type(t, route, SLICE(""))) != nullptr)
-    t->rest[route]->is_rest = 1;
+    t->rest[route]->is_rest = true;
   return t->rest[route];
 }
 
@@ -67,18 +67,18 @@ void message_types_send(struct message_types *t, enum message_route route, struc
 {
   struct message_type *type = type_of(t, route, line);
   if (type == nullptr)
-    t->is_broken = 1;
+    t->is_broken = true;
   else
     type->sent++;
 }
 
 /* Marks a message as delivered. Returns whether this is its first delivery. */
-static int is_first_delivery(struct message_types *t, uint64_t id)
+static bool is_first_delivery(struct message_types *t, uint64_t id)
 {
   while (t->is_delivered.length <= id / 8) {
     if (bytes_append_byte(&t->is_delivered, 0) != 0) {
-      t->is_broken = 1;
-      return 0;
+      t->is_broken = true;
+      return false;
     }
   }
   unsigned char *byte = (unsigned char *)t->is_delivered.data + id / 8;
@@ -92,7 +92,7 @@ void message_types_deliver(struct message_types *t, enum message_route route, ui
 {
   struct message_type *type = type_of(t, route, line);
   if (type == nullptr)
-    t->is_broken = 1;
+    t->is_broken = true;
   else if (is_first_delivery(t, id))
     type->delivered++;
 }
@@ -137,7 +137,7 @@ void message_types_deliver_taken(struct message_types *t, uint64_t id, struct sl
     type = type_of(t, ROUTE_NODES, line);
   struct message_pattern *p = type == nullptr ? nullptr : pattern_of(t, type, c);
   if (p == nullptr) {
-    t->is_broken = 1;
+    t->is_broken = true;
     return;
   }
   p->messages++;

@@ -30,7 +30,7 @@ struct message_pattern;
 struct message_type {
   struct message_type *next;
   enum message_route route;
-  int is_rest;        /* this entry sums up all types after the first MESSAGE_TYPES_NAMED */
+  bool is_rest;       /* this entry sums up all types after the first MESSAGE_TYPES_NAMED */
   uint64_t sent;      /* how many messages were sent */
   uint64_t delivered; /* a message that the network duplicates counts once */
   uint64_t replies;   /* delivered messages between two nodes that had an in_reply_to */
@@ -42,7 +42,7 @@ struct message_type {
 /* A zeroed struct is valid and empty. */
 struct message_types {
   struct message_type *first;
-  int is_broken; /* memory ran out, so the counts are incomplete */
+  bool is_broken; /* memory ran out, so the counts are incomplete */
 
   /* private */
   struct map by_name, by_pattern;
@@ -68,7 +68,7 @@ void message_types_deliver_taken(struct message_types *t, uint64_t id, struct sl
 
 struct message_classes {
   uint64_t counts[MESSAGE_CLASSES];
-  int has_lookalikes; /* a message without values had a number that may repeat a value */
+  bool has_lookalikes; /* a message without values had a number that may repeat a value */
   /* the minimum `soonest_repeat_us` of the fields in the resent messages; see struct
    * carrier_field */
   int64_t soonest_repeat_us;

@@ -11,9 +11,9 @@ enum { SEVERAL = 1, TUPLE_ITEMS = 8 };
  * position in a tuple, or one of these constants. */
 enum { ANY_ITEM = TUPLE_ITEMS + 1, ANY_KEY, KEY_ITSELF };
 
-static int scan_value(struct numbers *n, struct json_reader *r, uint64_t path, int is_item);
+static int scan_value(struct numbers *n, struct json_reader *r, uint64_t path, bool is_item);
 
-static uint64_t step(uint64_t path, uint64_t by, int is_several)
+static uint64_t step(uint64_t path, uint64_t by, bool is_several)
 {
   return hash_u64(path ^ by << 1) << 1 | (path & SEVERAL) | (is_several ? SEVERAL : 0);
 }
@@ -24,30 +24,30 @@ static int add(struct numbers *n, int64_t integer, uint64_t path)
   return bytes_append(&n->found, &found, sizeof found);
 }
 
-static int has_digit(struct slice key)
+static bool has_digit(struct slice key)
 {
   for (size_t i = 0; i < key.length; i++)
     if (key.data[i] >= '0' && key.data[i] <= '9')
-      return 1;
-  return 0;
+      return true;
+  return false;
 }
 
 static int scan_field(struct numbers *n, struct json_reader *r, uint64_t path, struct slice key)
 {
   int64_t integer;
   if (!has_digit(key))
-    return scan_value(n, r, step(path, hash_bytes(key.data, key.length, 0), 0), 0);
-  if (number_is_int(key, &integer) && add(n, integer, step(path, KEY_ITSELF, 1)) != 0)
+    return scan_value(n, r, step(path, hash_bytes(key.data, key.length, 0), false), false);
+  if (number_is_int(key, &integer) && add(n, integer, step(path, KEY_ITSELF, true)) != 0)
     return -1;
-  return scan_value(n, r, step(path, ANY_KEY, 1), 0);
+  return scan_value(n, r, step(path, ANY_KEY, true), false);
 }
 
-static int scan_array(struct numbers *n, struct json_reader *r, uint64_t path, int is_tuple)
+static int scan_array(struct numbers *n, struct json_reader *r, uint64_t path, bool is_tuple)
 {
-  const uint64_t any = step(path, ANY_ITEM, 1);
+  const uint64_t any = step(path, ANY_ITEM, true);
   int more = json_enter(r) == 0 ? json_next(r, ']') : -1;
   for (uint64_t i = 0; more == 1; more = json_next(r, ']'), i++)
-    if (scan_value(n, r, is_tuple && i < TUPLE_ITEMS ? step(path, i + 1, 1) : any, 1) != 0)
+    if (scan_value(n, r, is_tuple && i < TUPLE_ITEMS ? step(path, i + 1, true) : any, true) != 0)
       return -1;
   return more;
 }
@@ -62,7 +62,7 @@ static int scan_object(struct numbers *n, struct json_reader *r, uint64_t path)
   return more;
 }
 
-static int scan_value(struct numbers *n, struct json_reader *r, uint64_t path, int is_item)
+static int scan_value(struct numbers *n, struct json_reader *r, uint64_t path, bool is_item)
 {
   const double exact = 1e15; /* some languages write the integer 5 as 5.0 */
   struct number number;
@@ -149,7 +149,7 @@ static struct slice usual_body(struct slice line)
 static int find_body(struct json_reader *r, struct slice line, struct bytes *scratch)
 {
   const struct slice body = usual_body(line);
-  const int is_found = body.length > 0;
+  const bool is_found = body.length > 0;
   json_reader_init(r, is_found ? body : line, JSON_WIDE_DEPTH + !is_found, scratch);
   r->takes_wide = 1;
   return is_found || (json_peek(r) == JSON_OBJECT && find_field(r, SLICE("body"), JSON_OBJECT));
@@ -160,7 +160,7 @@ int numbers_scan(struct numbers *n, struct slice line)
   struct json_reader r;
   n->found.length = 0;
   n->type = 0;
-  n->is_reply = 0;
+  n->is_reply = false;
   return find_body(&r, line, &n->scratch) ? scan_body(n, &r) : -1;
 }
 

@@ -19,7 +19,7 @@ struct number_found {
 /* The result of the last scan. A zeroed struct is ready for use. */
 struct numbers {
   uint64_t type;        /* a hash of the message's type */
-  int is_reply;         /* the message has an in_reply_to */
+  bool is_reply;        /* the message has an in_reply_to */
   struct bytes found;   /* an array of struct number_found */
   struct bytes scratch; /* private */
 };
@@ -27,7 +27,7 @@ struct numbers {
 /* Finds the numbers in a message's body, except msg_id and in_reply_to, and stores them in `n`. A
  * fraction or a huge number is stored as -1. Returns 0, or -1 if the line is not a message or on
  * out of memory. O(length). */
-int numbers_scan(struct numbers *n, struct slice line);
+[[nodiscard]] int numbers_scan(struct numbers *n, struct slice line);
 
 /* Returns the hash that numbers_scan stores in `type` for messages of this type. */
 uint64_t numbers_type(struct slice type);

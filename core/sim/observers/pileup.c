@@ -61,7 +61,7 @@ static uint64_t content_of(struct slice body)
   int more = json_peek(&r) == JSON_OBJECT && json_enter(&r) == 0 ? json_next_key(&r, &key) : -1;
   for (; more == 1; more = json_next_key(&r, &key)) {
     const char *field = r.key;
-    const int is_id = slice_equal(key, SLICE("msg_id")) || slice_equal(key, SLICE("in_reply_to"));
+    const bool is_id = slice_equal(key, SLICE("msg_id")) || slice_equal(key, SLICE("in_reply_to"));
     if (json_skip(&r) != 0)
       break;
     if (!is_id)

@@ -64,7 +64,7 @@ struct unread {
 void unread_free(struct unread *u);
 
 /* Adds a message to the input and to the pile. Returns 0, or -1 on out of memory. */
-int unread_add(struct unread *u, struct pileup *p, uint64_t id, size_t bytes);
+[[nodiscard]] int unread_add(struct unread *u, struct pileup *p, uint64_t id, size_t bytes);
 
 /* Removes the messages that the program has read, given that `left_bytes` of its input remain. */
 void unread_keep(struct unread *u, struct pileup *p, uint64_t left_bytes, uint64_t clients);

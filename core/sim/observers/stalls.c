@@ -6,7 +6,7 @@ struct drop {
   /* When the link worked again: the send time of its next delivered message. It is set only on the
    * first of consecutive drops, and is otherwise 0. */
   int64_t recovered_us;
-  int is_outage;
+  bool is_outage;
 };
 
 void stalls_free(struct stalls *s)
@@ -30,7 +30,7 @@ static size_t count_of(const struct stalls *s)
   return s->drops.length / sizeof(struct drop);
 }
 
-int stalls_drop(struct stalls *s, size_t from, size_t to, int64_t sent_us, int is_outage)
+int stalls_drop(struct stalls *s, size_t from, size_t to, int64_t sent_us, bool is_outage)
 {
   const struct drop drop = {(uint32_t)from, (uint32_t)to, sent_us, 0, is_outage};
   if (bytes_append(&s->drops, &drop, sizeof drop) != 0)
@@ -49,14 +49,14 @@ void stalls_deliver(struct stalls *s, size_t from, size_t to, int64_t sent_us)
   (void)map_remove(&s->failing, link_of(from, to));
 }
 
-static int can_hold_up(const struct drop *d, size_t from, size_t to, int64_t got_us,
-                       int64_t sent_us)
+static bool can_hold_up(const struct drop *d, size_t from, size_t to, int64_t got_us,
+                        int64_t sent_us)
 {
-  const int is_forward = d->from == from && d->to == to;
-  const int is_backward = d->from == to && d->to == from;
+  const bool is_forward = d->from == from && d->to == to;
+  const bool is_backward = d->from == to && d->to == from;
   if ((is_forward || is_backward) && got_us < d->recovered_us && d->recovered_us <= sent_us)
-    return 1;
-  const int is_cut_off = d->is_outage && (d->from == from || d->to == from);
+    return true;
+  const bool is_cut_off = d->is_outage && (d->from == from || d->to == from);
   return (is_forward || is_cut_off) && got_us <= d->sent_us;
 }
 

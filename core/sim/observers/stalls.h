@@ -21,7 +21,8 @@ void stalls_free(struct stalls *s);
 /* Records a dropped message. `is_outage` is true if a partition blocked the message or its receiver
  * was down. It is false for any other cause, such as random loss or a killed sender. Returns 0, or
  * -1 on out of memory. */
-int stalls_drop(struct stalls *s, size_t from, size_t to, int64_t sent_us, int is_outage);
+[[nodiscard]] int stalls_drop(struct stalls *s, size_t from, size_t to, int64_t sent_us,
+                              bool is_outage);
 
 /* Records a delivered message, which ends a series of drops on its link. */
 void stalls_deliver(struct stalls *s, size_t from, size_t to, int64_t sent_us);

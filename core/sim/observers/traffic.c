@@ -114,7 +114,7 @@ void traffic_receive(struct traffic *t, const struct transit *m, struct slice li
     link->carrying++;
 }
 
-void traffic_drop(struct traffic *t, const struct transit *m, int is_outage)
+void traffic_drop(struct traffic *t, const struct transit *m, bool is_outage)
 {
   if (route_of(m->from, m->to) == ROUTE_NODES &&
       stalls_drop(&t->stalls, m->from - 1, m->to - 1, first_sent_us(t, m), is_outage) != 0)

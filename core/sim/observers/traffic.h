@@ -69,7 +69,7 @@ void traffic_receive(struct traffic *t, const struct transit *m, struct slice li
 
 /* Records that the network has dropped a message. `is_outage` is true if a partition blocked it or
  * its receiver was down. */
-void traffic_drop(struct traffic *t, const struct transit *m, int is_outage);
+void traffic_drop(struct traffic *t, const struct transit *m, bool is_outage);
 
 /* Records that a fault holds a message back. When the fault releases it, the message has the same
  * id, but a later `sent_us`. */

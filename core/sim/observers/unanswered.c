@@ -24,7 +24,7 @@ static void settle(struct unanswered *u, struct request_type *type)
 {
   if (!type->is_settled)
     u->open_count--;
-  type->is_settled = 1;
+  type->is_settled = true;
 }
 
 struct request_type *unanswered_find(struct unanswered *u, struct slice name)
@@ -60,7 +60,7 @@ void unanswered_note_client_reply(struct unanswered *u, struct slice client, str
   (void)map_remove(&u->awaited, key);
   struct request_type *type = u->returned.count > 0 ? map_remove(&u->returned, key) : nullptr;
   if (type != nullptr)
-    type->is_answered_by_hand = 1;
+    type->is_answered_by_hand = true;
 }
 
 void unanswered_note_empty_return(struct unanswered *u, struct request_type *type,
@@ -68,7 +68,7 @@ void unanswered_note_empty_return(struct unanswered *u, struct request_type *typ
 {
   const uint64_t key = key_of(client, msg_id);
   if (map_get(&u->awaited, key) == nullptr || map_set(&u->returned, key, type) != 0)
-    type->is_answered_by_hand = 1;
+    type->is_answered_by_hand = true;
   const uintptr_t count = (uintptr_t)unanswered_empty_returns(type, node) + 1;
   (void)map_set(&type->empty_by_node, key_of(node, 0), (void *)count); // NOLINT: it is a count
 }

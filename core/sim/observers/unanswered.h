@@ -24,8 +24,8 @@ enum { UNANSWERED_TYPES = 32, UNANSWERED_NAME_BYTES = 64, UNANSWERED_REQUESTS = 
 struct request_type {
   char name[UNANSWERED_NAME_BYTES];
   size_t name_length;
-  int is_settled;          /* a request got a reply, or there were too many requests to tell */
-  int is_answered_by_hand; /* a client got a reply although the handler returned nothing */
+  bool is_settled;          /* a request got a reply, or there were too many requests to tell */
+  bool is_answered_by_hand; /* a client got a reply although the handler returned nothing */
   uint64_t requests;
   uint64_t from_clients;
   uint64_t empty_returns;   /* how often a handler has returned nothing */

@@ -47,7 +47,7 @@ static struct wake *wake_at(struct wakes *w, const void *address)
   kept = calloc(1, sizeof *kept);
   if (kept == nullptr || map_set(&w->by_address, (uintptr_t)address, kept) != 0) {
     free(kept);
-    w->has_stopped = 1;
+    w->has_stopped = true;
     return nullptr;
   }
   kept->next = w->kept;
@@ -74,7 +74,7 @@ static uint32_t add_name(struct wakes *w, const char *text, size_t length)
     return (uint32_t)known;
   if (added > WAKES_MAX_BYTES || bytes_append(&w->names, text, length + 1) != 0 ||
       map_set(&w->by_name, key, (void *)added) != 0)
-    w->has_stopped = 1;
+    w->has_stopped = true;
   return (uint32_t)added;
 }
 
@@ -87,7 +87,7 @@ static const struct wake *wake_of_task(struct wakes *w, const struct task *t)
   return w->has_stopped ? nullptr : wake;
 }
 
-static int is_in_script(const struct wake_watch *watch, const lua_Debug *at)
+static bool is_in_script(const struct wake_watch *watch, const lua_Debug *at)
 {
   return at->source[0] == '@' && strcmp(at->source + 1, watch->script) == 0;
 }
@@ -131,7 +131,7 @@ static void inherit(struct wakes *w, const void *heir, const struct node *n)
 }
 
 /* Returns whether the wait `next` is of the same kind as `earlier`, and at the same line. */
-static int is_same_place(const struct wake *earlier, const struct wake *next)
+static bool is_same_place(const struct wake *earlier, const struct wake *next)
 {
   const enum wake_kind kind = earlier->kind == WAKE_RPC_TIME_OUT ? WAKE_REPLY : earlier->kind;
   return kind == next->kind && earlier->line == next->line && earlier->name == next->name;
@@ -234,7 +234,7 @@ void wakes_note_send(struct wakes *w, const struct task *t, uint64_t id)
   const struct sent_wake sent = {id, id + 1, *wake};
   if (w->sent.length + sizeof sent > WAKES_MAX_BYTES ||
       bytes_append(&w->sent, &sent, sizeof sent) != 0)
-    w->has_stopped = 1;
+    w->has_stopped = true;
 }
 
 const struct wake *wakes_find(const struct wakes *w, uint64_t id)

@@ -50,7 +50,7 @@ struct wakes {
   struct kept_wake *kept;
   struct bytes names; /* each ends with a zero byte */
   struct map by_name; /* maps the hash of a name to its offset in `names`, plus 1 */
-  int has_stopped;
+  bool has_stopped;
 };
 
 void wakes_free(struct wakes *w);

@@ -19,7 +19,7 @@ static int depth_of(lua_State *L)
   return depth;
 }
 
-static int is_lua(lua_State *L, int level, lua_Debug *frame)
+static bool is_lua(lua_State *L, int level, lua_Debug *frame)
 {
   return lua_getstack(L, level, frame) && lua_getinfo(L, "Sl", frame) && frame->currentline > 0;
 }
@@ -58,7 +58,7 @@ static void sample(lua_State *L, int instructions)
       (L == outer || append_frames(&stack, L) == 0))
     tally_add(state_data(L)->samples, bytes_slice(&stack), 0, (uint64_t)instructions);
   else
-    state_data(L)->samples->is_incomplete = 1;
+    state_data(L)->samples->is_incomplete = true;
   bytes_free(&stack);
 }
 

@@ -12,18 +12,18 @@ struct comparison {
   int result;
 };
 
-static int is_same_atom(struct snapshot_atom a, struct snapshot_atom b)
+static bool is_same_atom(struct snapshot_atom a, struct snapshot_atom b)
 {
   return a.type == b.type && a.bits == b.bits;
 }
 
-static int is_same(const struct snapshot_entry *a, const struct snapshot_entry *b)
+static bool is_same(const struct snapshot_entry *a, const struct snapshot_entry *b)
 {
   for (size_t i = 0; i < a->span; i++)
     if (a[i].span != b[i].span || a[i].count != b[i].count || !is_same_atom(a[i].key, b[i].key) ||
         !is_same_atom(a[i].value, b[i].value))
-      return 0;
-  return 1;
+      return false;
+  return true;
 }
 
 static void report(struct comparison *c, struct snapshot_change change)
@@ -52,7 +52,7 @@ static void report_added(struct comparison *c, const struct snapshot_entry *set,
   }
   if (known < added)
     c->result |= bytes_format(&c->value, " and %lu more", (unsigned long)(added - known));
-  report(c, (struct snapshot_change){.is_added = 1, .field = set->value.bits});
+  report(c, (struct snapshot_change){.is_added = true, .field = set->value.bits});
 }
 
 static uint64_t key_of(const struct snapshot_entry *e)

@@ -7,7 +7,7 @@
 struct snapshot_change {
   struct slice path;  /* the indexes that lead to the change; empty for the variable itself */
   struct slice value; /* the new value as text; "nil" if it was removed */
-  int is_added;       /* the path leads to a set, and `value` lists its new members */
+  bool is_added;      /* the path leads to a set, and `value` lists its new members */
   /* An id of the changed field, table or set. It is the same through every variable that refers to
    * that object, so callers can detect duplicates. It is 0 if the variable itself got a new
    * value. */
@@ -16,7 +16,7 @@ struct snapshot_change {
 
 /* Calls `fn` for each difference. A table with many changed fields is reported as one change.
  * Returns 0, or -1 on out of memory. */
-int snapshot_changes(const struct snapshot *before, const struct snapshot *after,
-                     void (*fn)(void *ctx, struct snapshot_change change), void *ctx);
+[[nodiscard]] int snapshot_changes(const struct snapshot *before, const struct snapshot *after,
+                                   void (*fn)(void *ctx, struct snapshot_change change), void *ctx);
 
 #endif

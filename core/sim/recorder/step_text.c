@@ -43,7 +43,7 @@ void step_text_string(struct step_text *t, const char *key, struct slice value)
   t->result |= json_write_any_string(&t->out, value);
 }
 
-void step_text_flag(struct step_text *t, const char *key, int is_set)
+void step_text_flag(struct step_text *t, const char *key, bool is_set)
 {
   if (!is_set)
     return;

@@ -28,7 +28,7 @@ void step_text_event(struct step_text *t, const char *kind, const struct step_pl
  * step_text_place leaves out the file if it is the same as in the previous place. */
 void step_text_number(struct step_text *t, const char *key, int64_t value);
 void step_text_string(struct step_text *t, const char *key, struct slice value);
-void step_text_flag(struct step_text *t, const char *key, int is_set);
+void step_text_flag(struct step_text *t, const char *key, bool is_set);
 void step_text_place(struct step_text *t, const struct step_place *at);
 
 void step_text_close(struct step_text *t);

@@ -25,12 +25,12 @@ struct steps {
   struct map lines;   /* maps a line's hash to the number of the last step that ran it */
   uintptr_t number;
   uint64_t gate_serial; /* see ticket_in_record; 0 until the gate holds a message */
-  int is_loading;
+  bool is_loading;
   enum node_event_kind waker; /* the latest event, which is the cause of the next step */
 
   /* The current step. */
-  int is_open;
-  int is_traced;                 /* its lines are being recorded */
+  bool is_open;
+  bool is_traced;                /* its lines are being recorded */
   uint64_t max_work, max_events; /* limits at which tracing pauses, until a new line runs */
   struct step_place at;          /* the script's line that is running or has called the library */
   struct step_place exit;        /* where the outermost function has returned a value */
@@ -43,7 +43,7 @@ struct steps {
 
 /* --- bounds -------------------------------------------------------------------- */
 
-static void note_limit_if(const struct steps_record *r, int is_reached, int64_t *since_us)
+static void note_limit_if(const struct steps_record *r, bool is_reached, int64_t *since_us)
 {
   if (is_reached && *since_us == 0)
     *since_us = *r->now_us + 1;
@@ -64,7 +64,8 @@ static void spend(struct steps *s, uint64_t work)
   if (s->is_traced && (state_data(s->node->L)->follow == nullptr ||
                        s->text.events > s->max_events || r->work > s->max_work)) {
     step_text_event(&s->text, "cut", nullptr);
-    s->is_traced = s->at.line = s->exit.line = 0;
+    s->is_traced = false;
+    s->at.line = s->exit.line = 0;
   }
 }
 
@@ -137,7 +138,7 @@ static void watch_caller(struct steps *s, lua_State *L, int level)
   watch_enter(&s->watch, L, &call, nullptr);
 }
 
-static int is_watched(struct steps *s, lua_State *L, int level)
+static bool is_watched(struct steps *s, lua_State *L, int level)
 {
   return s->thread == L && s->depth == depth_of(s, L) - level;
 }
@@ -188,14 +189,14 @@ static void follow_other_return(struct steps *s, lua_State *L)
 }
 
 /* Returns whether the event is a line that this step runs for the first time. */
-static int is_new_line(struct steps *s, const lua_Debug *event)
+static bool is_new_line(struct steps *s, const lua_Debug *event)
 {
   const uint64_t key = hash_bytes(event->source, event->srclen, 0) + (uint64_t)event->currentline;
   s->record->work += HOOK_WORK;
   if (event->event != LUA_HOOKLINE || (uintptr_t)map_get(&s->lines, key) == s->number)
-    return 0;
+    return false;
   s->text.result |= map_set(&s->lines, key, (void *)s->number);
-  return 1;
+  return true;
 }
 
 /* Starts or resumes recording the lines that run. The budget for this is STEP_WORK and STEP_EVENTS,
@@ -224,7 +225,7 @@ static void follow(lua_State *L, lua_Debug *event)
     code_lines_add(&s->record->code, L, event);
     lua_pop(L, 1);
   }
-  const int is_new = is_new_line(s, event);
+  const bool is_new = is_new_line(s, event);
   if (is_new && s->is_loading) {
     set_place(&s->at, event, event->currentline);
     step_text_event(&s->text, "load", &s->at);
@@ -256,7 +257,7 @@ static void close_step(struct steps *s)
 {
   struct steps_record *r = s->record;
   step_text_close(&s->text);
-  s->is_open = s->is_traced = 0;
+  s->is_open = s->is_traced = false;
   r->has_large_tables |= s->watch.has_large_tables;
   spend(s, 0);
   if (r->full_us == 0)
@@ -306,12 +307,12 @@ static const char *cause_of(const struct steps *s, const struct task *t)
 
 static void begin_step(struct steps *s, const struct task *t)
 {
-  const int is_new = lua_status(t->co) != LUA_YIELD;
+  const bool is_new = lua_status(t->co) != LUA_YIELD;
   if (is_new)
     (void)map_remove(&s->serials, (uintptr_t)t->co); /* the node reuses coroutines */
   spend(s, 0);
   open_step(s, cause_of(s, t));
-  s->is_open = 1;
+  s->is_open = true;
   trace(s, 1);
   if (is_new ? t->kind == TASK_MESSAGE : s->waker == NODE_REPLY_COMES)
     step_text_number(&s->text, "id", (int64_t)*s->record->delivered_id);
@@ -398,7 +399,7 @@ void steps_note(struct steps *s, const struct node_event *event)
       break;
     /* The current task only hands the reply to the task that waits for it, so discard the current
      * step. */
-    s->is_open = s->is_traced = 0;
+    s->is_open = s->is_traced = false;
     s->waker = event->kind;
     break;
   case NODE_TIMER_FIRES:
@@ -456,7 +457,7 @@ struct steps *steps_start(struct node *n, const char *name, struct steps_record 
   s->record = record;
   s->watch.text = &s->text;
   s->waker = NODE_TASK_STOPS;
-  s->is_loading = 1;
+  s->is_loading = true;
   if (record->has_lines && record->coarse_us == 0)
     set_hooks(s);
   open_step(s, "start");
@@ -467,7 +468,7 @@ void steps_note_loaded(struct steps *s)
 {
   if (s == nullptr || !s->is_loading)
     return;
-  s->is_loading = 0;
+  s->is_loading = false;
   if (s->record->blind_us == 0) {
     s->text.result |= variables_find(&s->watch.variables, s->node, &s->record->code);
     s->watch.has_large_tables = s->watch.variables.is_partial;

@@ -18,7 +18,7 @@ struct steps_record {
   const int64_t *now_us;
   /* The id of the next message to be sent, and the id of the message that was delivered last. */
   const uint64_t *next_id, *delivered_id;
-  int has_lines;
+  bool has_lines;
   uint64_t effort; /* multiplies the limits of size and work */
 
   struct bytes text;
@@ -28,7 +28,7 @@ struct steps_record {
    * `coarse_us` on, lines are not recorded. From `blind_us` on, variables are not watched. From
    * `full_us` on, nothing is recorded. */
   int64_t coarse_us, blind_us, full_us;
-  int has_large_tables; /* some table was too large to be watched completely */
+  bool has_large_tables; /* some table was too large to be watched completely */
 };
 
 struct steps; /* the recorder of one node */

@@ -25,7 +25,7 @@ static void put_frame(struct printer *p, lua_Debug *frame)
 {
   const char *name;
   (void)lua_getinfo(p->L, "Slnf", frame); // function
-  const int is_lua = frame->currentline >= 0;
+  const bool is_lua = frame->currentline >= 0;
   if (is_lua)
     p->result |= stacks_call("  ", frame, p->to);
   for (int i = 1; is_lua && (name = lua_getlocal(p->L, frame, i)) != nullptr; i++) {

@@ -67,12 +67,12 @@ static void add(struct variables *v, const char *prefix, const char *name, struc
 {
   (void)snprintf(variable.name, sizeof variable.name, "%s%s", prefix, name);
   if (variable.holder == 0 || v->count == VARIABLES_MAX)
-    v->is_partial = 1;
+    v->is_partial = true;
   else
     v->all[v->count++] = variable;
 }
 
-static int contains(struct extent outer, struct extent inner)
+static bool contains(struct extent outer, struct extent inner)
 {
   return outer.first <= inner.first && inner.last <= outer.last &&
          strcmp(outer.source, inner.source) == 0;
@@ -90,7 +90,7 @@ static void note_extent(struct search *s, struct extent function)
 /* Returns whether each closure of this function has its own copy of the upvalue `name`. Such an
  * upvalue is a local of a loop or of a call, so it is not a top-level variable. We only notice this
  * at the second closure, and then remove the variable that the first closure added. */
-static int is_per_closure(struct search *s, struct extent function, const char *name, void *id)
+static bool is_per_closure(struct search *s, struct extent function, const char *name, void *id)
 {
   struct variables *v = s->found;
   const uint64_t place =
@@ -99,19 +99,19 @@ static int is_per_closure(struct search *s, struct extent function, const char *
   const void *first = map_get(&s->owners, key);
   if (first == nullptr) {
     s->result |= map_set(&s->owners, key, id);
-    return 0;
+    return false;
   }
   for (size_t i = 0; i < v->count; i++)
     if (v->all[i].id == first)
       v->all[i] = v->all[--v->count];
-  return 1;
+  return true;
 }
 
 /* Returns whether a known variable of this name already holds the table at the top of the stack.
  * For example, a module and the script that requires it may both call the same table `state`. */
-static int has_alias(const struct variables *v, const char *name)
+static bool has_alias(const struct variables *v, const char *name)
 {
-  int is_found = 0;
+  bool is_found = false;
   for (size_t i = 0; i < v->count && !is_found && lua_istable(v->stack, -1); i++)
     if (strcmp(v->all[i].name, name) == 0) {
       (void)lua_getupvalue(v->stack, v->all[i].holder, v->all[i].upvalue);
@@ -200,20 +200,20 @@ static void visit_thread(struct search *s, uintptr_t depth)
   }
 }
 
-static int is_worth_a_visit(struct search *s, uintptr_t depth)
+static bool is_worth_a_visit(struct search *s, uintptr_t depth)
 {
   lua_State *L = s->found->stack;
   if (s->result != 0) /* out of memory: the search has failed, and cannot note its visits */
-    return 0;
+    return false;
   s->found->is_partial |= ++s->visits > MAX_VISITS;
   if (lua_type(L, -1) < LUA_TTABLE || depth > MAX_DEPTH || s->visits > MAX_VISITS)
-    return 0;
+    return false;
   const uintptr_t address = (uintptr_t)lua_topointer(L, -1);
   const uintptr_t earlier = (uintptr_t)map_get(&s->depths, address);
   if (earlier != 0 && earlier <= depth)
-    return 0;
+    return false;
   s->result |= map_set(&s->depths, address, (void *)depth);
-  return 1;
+  return true;
 }
 
 static void visit_and_pop(struct search *s, uintptr_t depth)
@@ -252,7 +252,8 @@ static void take_fields(struct search *s, const char *prefix, const char *const 
   lua_State *L = s->found->stack;
   int holder = 0;
   for (lua_pushnil(L); lua_next(L, -2) != 0; lua_pop(L, 1)) { // table name value
-    int is_scripts = lua_type(L, -2) == LUA_TSTRING && !snapshot_has_no_data(&s->found->context, L);
+    bool is_scripts =
+      lua_type(L, -2) == LUA_TSTRING && !snapshot_has_no_data(&s->found->context, L);
     for (size_t i = 0; is_scripts && ours[i] != nullptr; i++)
       is_scripts = strcmp(lua_tostring(L, -2), ours[i]) != 0;
     if (!is_scripts)
@@ -291,8 +292,8 @@ static void qualify_duplicate_names(struct variables *v)
   char previous[sizeof v->all->name] = "";
   for (size_t i = 0; i < v->count; i++) {
     struct variable *one = &v->all[i];
-    const int is_shared = strcmp(one->name, previous) == 0 ||
-                          (i + 1 < v->count && strcmp(one->name, v->all[i + 1].name) == 0);
+    const bool is_shared = strcmp(one->name, previous) == 0 ||
+                           (i + 1 < v->count && strcmp(one->name, v->all[i + 1].name) == 0);
     memcpy(previous, one->name, sizeof previous);
     if (is_shared && one->source != nullptr && one->source[0] == '@') {
       const char *slash = strrchr(one->source, '/');
@@ -352,7 +353,7 @@ int variables_describe(struct node *n, struct bytes *to)
   struct snapshot value = {};
   const char *heading = "variables:\n";
   int result = variables_find(&v, n, nullptr);
-  v.context.is_thorough = 1;
+  v.context.is_thorough = true;
   for (size_t i = 0; i < v.count && result == 0; i++) {
     result = variables_copy(&v, i, &value);
     if (result != 0 || snapshot_is_code(&value))

@@ -27,26 +27,26 @@ struct variables {
   struct snapshot_context context;
   struct variable all[VARIABLES_MAX]; /* sorted by name */
   size_t count;
-  int is_partial; /* a limit was reached, so the script may have more variables */
+  bool is_partial; /* a limit was reached, so the script may have more variables */
 };
 
 /* Creates the separate stack for searches, unless the node already has it. Returns 0, or -1 on out
  * of memory. */
-int variables_prepare(struct node *n);
+[[nodiscard]] int variables_prepare(struct node *n);
 
 /* Finds the variables of a node's script. Call it between iterations of the node's event loop.
  * Unless `code` is NULL, the lines of each script function that the search finds are added to
  * `code`. Returns 0, or -1 on out of memory; call variables_free in both cases. The results of one
  * node share a stack, so free them in reverse order. */
-int variables_find(struct variables *v, struct node *n, struct code_lines *code);
+[[nodiscard]] int variables_find(struct variables *v, struct node *n, struct code_lines *code);
 
 /* Takes a snapshot of the current value of all[index]. Returns 0, or -1 on out of memory. */
-int variables_copy(struct variables *v, size_t index, struct snapshot *to);
+[[nodiscard]] int variables_copy(struct variables *v, size_t index, struct snapshot *to);
 
 void variables_free(struct variables *v);
 
 /* Appends a heading, and a line for each variable that holds data rather than code. Returns 0, or
  * -1 on out of memory. */
-int variables_describe(struct node *n, struct bytes *to);
+[[nodiscard]] int variables_describe(struct node *n, struct bytes *to);
 
 #endif

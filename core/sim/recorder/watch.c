@@ -30,20 +30,20 @@ static void write_whole(struct watch *w)
 
 /* Records that a field has changed. Returns whether that change was already reported under another
  * variable's name. */
-static int is_reported(struct watch *w, uint64_t field)
+static bool is_reported(struct watch *w, uint64_t field)
 {
   for (size_t i = 0; i < w->reported_count; i++)
     if (w->reported[i] == field)
-      return 1;
+      return true;
   if (field != 0 && w->reported_count < WATCH_REPORTED)
     w->reported[w->reported_count++] = field;
-  return 0;
+  return false;
 }
 
 /* Returns whether a change is part of the node's state, which means that it outlives the call. A
  * change inside a table argument is state, as when Raft's `apply` updates the table that it is
  * given. A change to the handler's message is not. */
-static int is_state(const struct look *l, struct snapshot_change change)
+static bool is_state(const struct look *l, struct snapshot_change change)
 {
   if (l->scope == SCOPE_ARGUMENT)
     return change.field != 0 && !snapshot_is_message(&l->watch->scratch);
@@ -126,12 +126,12 @@ static void look_at(struct look l, lua_State *L, struct watch_slot *slot)
     keep_scratch(l.watch, &slot->value);
 }
 
-static int is_variable(const struct variables *v, const void *id)
+static bool is_variable(const struct variables *v, const void *id)
 {
   for (size_t i = 0; i < v->count; i++)
     if (v->all[i].id == id)
-      return 1;
-  return 0;
+      return true;
+  return false;
 }
 
 static void look_at_upvalues(struct watch *w, lua_State *L, lua_Debug *call,
@@ -146,7 +146,7 @@ static void look_at_upvalues(struct watch *w, lua_State *L, lua_Debug *call,
 }
 
 /* Returns whether the value at the top of the stack is the table that `slot` held before. */
-static int has_same_table(const struct watch_slot *slot, lua_State *L)
+static bool has_same_table(const struct watch_slot *slot, lua_State *L)
 {
   return slot->name != nullptr && slot->value.entries.length > 0 && lua_istable(L, -1) &&
          snapshot_root(&slot->value)->value.type == SNAPSHOT_TABLE &&

@@ -24,7 +24,7 @@ struct watch {
   uint64_t reported[WATCH_REPORTED]; /* the fields reported since watch_variables last began */
   size_t reported_count;
   struct bytes printed;
-  int has_large_tables; /* some table was too large to be watched completely */
+  bool has_large_tables; /* some table was too large to be watched completely */
 };
 
 /* Writes the changes of the script's variables since the previous call. `at` is the line that made

@@ -145,6 +145,6 @@ struct turn_answer {
  *   {"head":{"bytes":56,"todo":0,..},"answer":{..},"codes":{"TURN_START":0,..}}
  *
  * Each field has its offset. Returns 0, or -1 on out of memory. */
-int turn_describe(struct bytes *to);
+[[nodiscard]] int turn_describe(struct bytes *to);
 
 #endif

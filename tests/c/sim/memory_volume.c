@@ -60,7 +60,7 @@ static int64_t find_data(struct volume_file *f, int64_t at, int64_t *hole)
   return at < *hole ? at : -1;
 }
 
-static void end_name(struct volume_name *n, int is_durable)
+static void end_name(struct volume_name *n, bool is_durable)
 {
   struct renaming *r = (struct renaming *)n;
   if (!is_durable)

@@ -68,7 +68,7 @@ long call_select(struct thread *t);
 /* --- processes.c: their ids, and their ends ----------------------------- */
 
 /* Returns whether `id`, a pid argument of kill or wait4, selects the process `p`. */
-int processes_is_meant(const struct thread *t, int id, const struct process *p);
+bool processes_is_meant(const struct thread *t, int id, const struct process *p);
 
 /* Returns the id of the process behind a pidfd, or -errno. */
 int processes_id_of_fd(const struct thread *t, long fd);
@@ -99,7 +99,7 @@ void signal_fds_reset(void);
 void signal_fds_refresh(const struct thread *t);
 
 /* Returns whether a descriptor is a signalfd. If so, stores its set of signals in `mask`. */
-int signal_fds_has(const struct thread *t, int fd, uint64_t *mask);
+bool signal_fds_has(const struct thread *t, int fd, uint64_t *mask);
 
 /* Reads pending signals into a buffer. Returns the bytes, or -errno. */
 long signal_fds_read(struct thread *t, uint64_t mask, long address, size_t room);
@@ -112,7 +112,7 @@ long call_signalfd(struct thread *t);
 int64_t clocks_read(const struct thread *t, int clock);
 
 /* Returns whether a clock of processor time is that of a single thread. */
-int clocks_is_of_thread(int clock);
+bool clocks_is_of_thread(int clock);
 
 long call_clock(struct thread *t);
 long call_usage(struct thread *t);
@@ -136,7 +136,7 @@ long call_shared_memory(struct thread *t);
 /* --- users.c ------------------------------------------------------------ */
 
 /* Returns whether `asked`, an argument of a call such as setresuid, leaves `id` unchanged. */
-int users_keeps(long asked, unsigned id);
+bool users_keeps(long asked, unsigned id);
 
 long call_user(struct thread *t);
 

@@ -20,7 +20,7 @@ enum { FREE_READS = 200 };
  * OF_THREAD marks a tid. */
 enum { ID_SHIFT = 3, OF_THREAD = 4 };
 
-int clocks_is_of_thread(int clock)
+bool clocks_is_of_thread(int clock)
 {
   return clock < 0 ? clock & OF_THREAD : clock == CLOCK_THREAD_CPUTIME_ID;
 }

@@ -130,7 +130,7 @@ static long wake_and_change(const struct thread *t, const struct futex_request *
 
 /* --- priority inheritance: the futex has the id of its owner ------------ */
 
-static long lock(struct thread *t, const struct futex_request *r, int may_wait, int clock)
+static long lock(struct thread *t, const struct futex_request *r, bool may_wait, int clock)
 {
   const long address = r->address;
   uint32_t value;
@@ -191,11 +191,11 @@ long call_futex(struct thread *t)
   case FUTEX_WAKE_OP:
     return wake_and_change(t, r);
   case FUTEX_LOCK_PI:
-    return lock(t, r, 1, CLOCK_REALTIME);
+    return lock(t, r, true, CLOCK_REALTIME);
   case LOCK_PI2:
-    return lock(t, r, 1, r->clock);
+    return lock(t, r, true, r->clock);
   case FUTEX_TRYLOCK_PI:
-    return lock(t, r, 0, CLOCK_REALTIME);
+    return lock(t, r, false, CLOCK_REALTIME);
   case FUTEX_UNLOCK_PI:
     return unlock(t, r);
   default:

@@ -50,7 +50,7 @@ long call_poll(struct thread *t)
   (void)descriptors_ready(t);
   long result = 0;
   for (size_t i = 0; i < count; i++) {
-    const int is_closed = fds[i].fd >= 0 && descriptors_watched(t)[i].fd < 0;
+    const bool is_closed = fds[i].fd >= 0 && descriptors_watched(t)[i].fd < 0;
     fds[i].revents = (short)(is_closed ? POLLNVAL : descriptors_watched(t)[i].revents);
     result += fds[i].revents != 0;
   }
@@ -71,7 +71,7 @@ struct sets {
   unsigned char bits[3][MAX_FDS / 8];
 };
 
-static int has(const struct sets *s, int set, int fd)
+static bool has(const struct sets *s, int set, int fd)
 {
   return s->bits[set][fd / 8] >> fd % 8 & 1;
 }

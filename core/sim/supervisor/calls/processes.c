@@ -17,7 +17,7 @@
 
 enum { BY_PIDFD = 3 }; /* P_PIDFD, which older C libraries lack */
 
-int processes_is_meant(const struct thread *t, int id, const struct process *p)
+bool processes_is_meant(const struct thread *t, int id, const struct process *p)
 {
   if (id > 0)
     return p->id == id;
@@ -39,7 +39,7 @@ int processes_id_of_fd(const struct thread *t, long fd)
 
 /* The arguments of wait4 or waitid. */
 struct wait {
-  int is_waitid;
+  bool is_waitid;
   int id; /* selects the children, as the pid argument of wait4 does */
   int options;
   long result, usage; /* addresses: of a status or a siginfo_t, and of a struct rusage */
@@ -49,10 +49,10 @@ static int read_wait(const struct thread *t, struct wait *w)
 {
   const long *a = t->args;
   if (t->number == SYS_wait4) {
-    *w = (struct wait){0, (int)a[0], (int)a[2] | WEXITED, a[1], a[3]};
+    *w = (struct wait){false, (int)a[0], (int)a[2] | WEXITED, a[1], a[3]};
     return 0;
   }
-  *w = (struct wait){1, (int)a[1], (int)a[3], a[2], a[4]};
+  *w = (struct wait){true, (int)a[1], (int)a[3], a[2], a[4]};
   if (!(w->options & (WEXITED | WSTOPPED | WCONTINUED)))
     return -EINVAL;
   switch ((int)a[0]) {
@@ -110,7 +110,7 @@ static long report_change(const struct thread *t, const struct wait *w, struct p
                                                                                   : child->id;
 }
 
-static int has_changed(const struct wait *w, const struct process *child)
+static bool has_changed(const struct wait *w, const struct process *child)
 {
   if (child->has_ended)
     return w->options & WEXITED;
@@ -122,13 +122,13 @@ long call_wait(struct thread *t)
   static const siginfo_t no_child;
   struct wait w;
   struct process *oldest = nullptr;
-  int has_child = 0;
+  bool has_child = false;
   const int error = read_wait(t, &w);
   if (error != 0)
     return error;
   for (struct process *p = node.processes; p != nullptr; p = p->next)
     if (p->parent == t->process && processes_is_meant(t, w.id, p)) {
-      has_child = 1;
+      has_child = true;
       oldest = has_changed(&w, p) ? p : oldest;
     }
   if (!has_child)
@@ -159,12 +159,12 @@ long call_exit(struct thread *t)
     }
   if (first == nullptr && others > 0) {
     if (!t->is_retry && tracee_poke(t, t->clear_tid, &zero, sizeof zero) == 0)
-      (void)futex_wake(t->process, t->clear_tid, 1, FUTEX_BITSET_MATCH_ANY, 0);
+      (void)futex_wake(t->process, t->clear_tid, 1, FUTEX_BITSET_MATCH_ANY, false);
     return CALL_PARK;
   }
   if (others == 1 && first->number == SYS_exit)
-    first->is_parked = 0;
-  t->is_exiting = 1;
+    first->is_parked = false;
+  t->is_exiting = true;
   return CALL_KERNEL;
 }
 
@@ -176,12 +176,12 @@ long call_exit_group(struct thread *t)
 
 /* --- ids ---------------------------------------------------------------- */
 
-static int has_group(int session, int group)
+static bool has_group(int session, int group)
 {
   for (const struct process *p = node.processes; p != nullptr; p = p->next)
     if (node_process(p->id) != nullptr && p->session == session && p->group == group)
-      return 1;
-  return 0;
+      return true;
+  return false;
 }
 
 /* Handles setpgid. The first process of a node leads its session, but in real time it does not. So

@@ -61,7 +61,7 @@ void signal_fds_refresh(const struct thread *t)
       stand_in_add(&all[i].file, 1);
 }
 
-int signal_fds_has(const struct thread *t, int fd, uint64_t *mask)
+bool signal_fds_has(const struct thread *t, int fd, uint64_t *mask)
 {
   const struct signal_fd *s = find(t, fd);
   if (s != nullptr)

@@ -13,7 +13,7 @@
 /* The decoded arguments of a call that sends a signal. */
 struct request {
   int process, thread; /* ids; without a thread, `process` may also mean a group */
-  int is_for_thread;
+  bool is_for_thread;
   int number;
   long info; /* the address of a siginfo_t, or 0 */
 };
@@ -32,10 +32,11 @@ static int read_request(const struct thread *t, struct request *r)
     *r = (struct request){processes_id_of_fd(t, a[0]), .number = (int)a[1], .info = a[2]};
     return r->process > 0 ? 0 : r->process;
   case SYS_tkill:
-    *r = (struct request){0, (int)a[0], 1, (int)a[1], 0};
+    *r = (struct request){0, (int)a[0], true, (int)a[1], 0};
     return r->thread > 0 ? 0 : -EINVAL;
   default:
-    *r = (struct request){(int)a[0], (int)a[1], 1, (int)a[2], t->number == SYS_tgkill ? 0 : a[3]};
+    *r =
+      (struct request){(int)a[0], (int)a[1], true, (int)a[2], t->number == SYS_tgkill ? 0 : a[3]};
     return r->process > 0 && r->thread > 0 ? 0 : -EINVAL;
   }
 }

@@ -24,10 +24,10 @@ void stand_in_close(const struct stand_in *s)
 }
 
 /* On a kernel without kcmp, we can only compare the process and the descriptor's number. */
-int stand_in_is(const struct stand_in *s, const struct process *p, int fd)
+bool stand_in_is(const struct stand_in *s, const struct process *p, int fd)
 {
   const int is_same = p->has_ended ? 0 : tracee_is_same_file(getpid(), s->copy, p->pid, fd);
-  return is_same >= 0 ? is_same : p == s->process && fd == s->fd;
+  return is_same >= 0 ? is_same == 1 : p == s->process && fd == s->fd;
 }
 
 struct search {
@@ -45,23 +45,23 @@ static int look_at(int fd, void *ctx)
   return 1;
 }
 
-int stand_in_is_closed(struct stand_in *s)
+bool stand_in_is_closed(struct stand_in *s)
 {
   if (stand_in_is(s, s->process, s->fd))
-    return 0;
+    return false;
   for (const struct process *p = node.processes; p != nullptr; p = p->next)
     if (!p->has_ended && tracee_visit_fds(p, look_at, &(struct search){s, p}))
-      return 0;
-  return 1;
+      return false;
+  return true;
 }
 
 void stand_in_add(const struct stand_in *s, int64_t count)
 {
   (void)!write(s->copy, &count, sizeof count);
-  node.must_poll = 1;
+  node.must_poll = true;
 }
 
-int stand_in_is_ready(const struct stand_in *s)
+bool stand_in_is_ready(const struct stand_in *s)
 {
   struct pollfd ready = {.fd = s->copy, .events = POLLIN};
   while (poll(&ready, 1, 0) < 0 && errno == EINTR) {

@@ -18,16 +18,16 @@ long stand_in_open(struct stand_in *s, struct thread *t, long flags);
 void stand_in_close(const struct stand_in *s);
 
 /* Returns whether a descriptor of a process is this stand-in, or a duplicate of it. */
-int stand_in_is(const struct stand_in *s, const struct process *p, int fd);
+bool stand_in_is(const struct stand_in *s, const struct process *p, int fd);
 
 /* Returns whether all processes have closed the stand-in. Closing a descriptor causes no stop, so
  * we ask the kernel. */
-int stand_in_is_closed(struct stand_in *s);
+bool stand_in_is_closed(struct stand_in *s);
 
 /* Adds to the count that a read returns. */
 void stand_in_add(const struct stand_in *s, int64_t count);
 
-int stand_in_is_ready(const struct stand_in *s);
+bool stand_in_is_ready(const struct stand_in *s);
 void stand_in_clear(const struct stand_in *s);
 
 #endif

@@ -29,7 +29,7 @@ struct timer {
   int id;                       /* the id of a POSIX timer, or the ITIMER_ constant of an alarm */
   int signal_number, thread_id; /* either may be 0 */
   union sigval value;
-  int is_queued; /* its signal was sent, and not yet taken */
+  bool is_queued; /* its signal was sent, and not yet taken */
   /* `missed` counts the expirations since the signal was sent. `overrun` is that count for the last
    * signal that was taken. */
   int64_t missed, overrun;
@@ -158,11 +158,11 @@ struct event {
   int signal_number, notify, thread_id;
 };
 
-static int is_valid(const struct thread *t, const struct event *e)
+static bool is_valid(const struct thread *t, const struct event *e)
 {
   const struct thread *to = e->notify == SIGEV_THREAD_ID ? node_thread(e->thread_id) : t;
   if (e->notify == SIGEV_NONE)
-    return 1;
+    return true;
   return (e->notify == SIGEV_SIGNAL || e->notify == SIGEV_THREAD || e->notify == SIGEV_THREAD_ID) &&
          to != nullptr && to->process == t->process && e->signal_number > 0 &&
          e->signal_number < NSIG;
@@ -232,13 +232,13 @@ long call_timerfd(struct thread *t)
 
 /* Returns whether the timer's signal is still pending. The kernel may have merged it with another
  * signal of the same number, so `is_queued` alone is not enough. */
-static int is_still_queued(const struct timer *v)
+static bool is_still_queued(const struct timer *v)
 {
   for (int i = 0; i < node.thread_count && v->is_queued; i++)
     if (node.threads[i]->process == v->process &&
         signals_of(node.threads[i]).pending & SIGNAL_BIT(v->signal_number))
-      return 1;
-  return 0;
+      return true;
+  return false;
 }
 
 static void complete_signal(const struct process *p, siginfo_t *info)
@@ -246,7 +246,7 @@ static void complete_signal(const struct process *p, siginfo_t *info)
   struct timer *v = find(p, POSIX, info->si_timerid);
   if (v == nullptr)
     return;
-  v->is_queued = 0;
+  v->is_queued = false;
   v->overrun = v->missed < INT_MAX ? v->missed : INT_MAX;
   info->si_overrun = (int)v->overrun;
 }
@@ -268,7 +268,7 @@ static void send_signal(struct timer *v, int64_t times)
     info.si_code = SI_TIMER;
     info.si_timerid = v->id;
     info.si_value = v->value;
-    v->is_queued = 1;
+    v->is_queued = true;
     v->missed = times - 1;
   }
   threads_signal(v->process, to, &info);
@@ -288,7 +288,7 @@ static void fire(struct timer *v)
 
 /* Returns whether a timer has ended with its process or program. An alarm survives exec, but a
  * POSIX timer does not. A timerfd can even outlive its process. */
-static int is_over(const struct timer *v)
+static bool is_over(const struct timer *v)
 {
   return (v->kind == ALARM && v->process->has_ended) ||
          (v->kind == POSIX && (v->process->has_ended || v->process->programs != v->programs));

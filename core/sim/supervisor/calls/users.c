@@ -6,7 +6,7 @@
 #include <errno.h>
 #include <sys/syscall.h>
 
-int users_keeps(long asked, unsigned id)
+bool users_keeps(long asked, unsigned id)
 {
   return (int)asked == -1 || (unsigned)asked == id;
 }

@@ -83,10 +83,10 @@ void wait_write_rest(const struct thread *t, long address, int64_t unit)
 /* Returns whether a signal is pending that has an effect. `blocked` replaces the thread's mask,
  * unless it is NULL. The thread waits for the signals in `wanted`, even if it has no handlers for
  * them. */
-static int has_signal(struct thread *t, const uint64_t *blocked, uint64_t wanted)
+static bool has_signal(struct thread *t, const uint64_t *blocked, uint64_t wanted)
 {
   if (!t->is_signalled)
-    return 0;
+    return false;
   const struct signal_sets s = signals_of(t);
   t->is_signalled = s.pending != 0;
   return (s.pending & (wanted | ~((blocked != nullptr ? *blocked : s.blocked) | s.ignored))) != 0;
@@ -121,7 +121,7 @@ long wait_masked(struct thread *t, long mask)
 /* The kernel sends some signals by itself, such as SIGPIPE, so we always look. */
 long wait_for_signals(struct thread *t, uint64_t wanted)
 {
-  t->is_signalled = 1;
+  t->is_signalled = true;
   return has_signal(t, nullptr, wanted) ? CALL_KERNEL : park_or(t, -EAGAIN);
 }
 
@@ -129,7 +129,7 @@ void wait_next_request(struct thread *t)
 {
   descriptors_forget(t);
   t->batch.done++;
-  t->is_retry = 0;
+  t->is_retry = false;
   t->moved = 0;
   t->deadline = NEVER;
 }
@@ -154,8 +154,8 @@ static void lengthen_short_sleep(struct thread *t)
 
 long call_sleep(struct thread *t)
 {
-  const int has_clock = t->number == SYS_clock_nanosleep;
-  const int is_absolute = has_clock && t->args[1] & TIMER_ABSTIME;
+  const bool has_clock = t->number == SYS_clock_nanosleep;
+  const bool is_absolute = has_clock && t->args[1] & TIMER_ABSTIME;
   const long *times = has_clock ? t->args + 2 : t->args;
   const enum clock_kind kind = has_clock ? node_clock_kind((int)t->args[0]) : CLOCK_IS_ELAPSED;
   if (kind == CLOCK_IS_USED)

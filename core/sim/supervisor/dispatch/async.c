@@ -51,7 +51,7 @@ static void wake_waiters(const struct context *c)
   for (int i = 0; i < node.thread_count; i++) {
     struct thread *t = node.threads[i];
     if (t->number == SYS_io_getevents && *find(t) == c)
-      t->is_parked = 0;
+      t->is_parked = false;
   }
 }
 
@@ -154,7 +154,7 @@ static void notify(struct thread *t, int eventfd)
   const int flags = descriptors_unblock(d.copy);
   (void)!write(d.copy, &one, sizeof one);
   descriptors_restore(d.copy, flags);
-  node.must_poll = 1;
+  node.must_poll = true;
 }
 
 /* Performs one request. Returns 0 once its event is queued, and otherwise CALL_PARK or -errno. */
@@ -190,7 +190,7 @@ long call_io_submit(struct thread *t)
     result = submit(t, c, list_at + (long)(t->batch.done * sizeof(long)));
   if (result == CALL_PARK)
     return result;
-  t->sync.is_waiting = 0; /* another thread may have destroyed the context during a sync */
+  t->sync.is_waiting = false; /* another thread may have destroyed the context during a sync */
   return t->batch.done > 0 ? t->batch.done : result;
 }
 

@@ -10,7 +10,7 @@
 
 /* Returns whether the descriptor is closed, or of the wrong kind for the transfer. The kernel fails
  * such a call at once. */
-static int is_misplaced(const struct transfer *x, const struct descriptor *d)
+static bool is_misplaced(const struct transfer *x, const struct descriptor *d)
 {
   return d->copy < 0 || (x->needs_socket && !S_ISSOCK(d->file.st_mode)) ||
          (x->offset != TRANSFER_AT_POSITION && !S_ISREG(d->file.st_mode));
@@ -91,7 +91,7 @@ long dispatch_transfers(struct thread *t, transfer_decoder *decode, transfer_han
 
 /* --- copies ------------------------------------------------------------- */
 
-static long prepare_side(struct thread *t, const struct descriptor *d, int is_target)
+static long prepare_side(struct thread *t, const struct descriptor *d, bool is_target)
 {
   struct sock *s = socket_calls_find(t, d);
   return s != nullptr ? socket_calls_prepare_copy(t, s, d->copy, is_target) : 0;
@@ -104,8 +104,8 @@ long call_copy(struct thread *t)
     return syncs_await(t);
   long result = copying_decode(t, &c);
   if (result == 0)
-    result = prepare_side(t, &c.from.d, 0);
+    result = prepare_side(t, &c.from.d, false);
   if (result == 0)
-    result = prepare_side(t, &c.to.d, 1);
+    result = prepare_side(t, &c.to.d, true);
   return result != 0 ? result : copies_run(t, &c);
 }

@@ -20,7 +20,7 @@ static int find(const struct thread *t, const struct path_request *r, struct pla
   if (error != 0 || place_is_special(p))
     return error;
   watches_note(p->path, p->mode, IN_ATTRIB);
-  return S_ISREG(p->mode) || S_ISDIR(p->mode) || S_ISLNK(p->mode) ? place_own(t, p, 0) : 0;
+  return S_ISREG(p->mode) || S_ISDIR(p->mode) || S_ISLNK(p->mode) ? place_own(t, p, false) : 0;
 }
 
 long call_chmod(struct thread *t)

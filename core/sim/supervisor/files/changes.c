@@ -106,7 +106,7 @@ long call_link(struct thread *t)
   if (error == 0)
     error = place_check_folder(&to);
   if (error == 0)
-    error = S_ISDIR(from.mode) || place_is_special(&to) ? -EPERM : place_own(t, &from, 0);
+    error = S_ISDIR(from.mode) || place_is_special(&to) ? -EPERM : place_own(t, &from, false);
   if (error != 0)
     return error;
   tree_put(to.path, from.own);
@@ -124,7 +124,7 @@ static int prepare_move(const struct thread *t, struct place *from, const char *
     return -EACCES;
   if (S_ISDIR(from->mode) && !place_is_all_own(from)) /* as in Linux's overlay file system */
     return notes_refuse(EXDEV, "called rename for the real folder %s", from->path);
-  return place_own(t, from, 0);
+  return place_own(t, from, false);
 }
 
 /* Renames a path in the tree, and updates the working folders that are within it. */

@@ -118,7 +118,7 @@ static long wait_for_side(struct thread *t, const struct copying *c)
 {
   struct pollfd *watched = descriptors_watched(t);
   (void)descriptors_ready(t);
-  const int has_data = watched[0].revents != 0;
+  const bool has_data = watched[0].revents != 0;
   const int copy = has_data ? c->to.d.copy : c->from.d.copy;
   if (c->flags & SPLICE_F_NONBLOCK || !streams_may_wait(copy, 0))
     return t->moved > 0 ? (long)t->moved : -EAGAIN;
@@ -132,8 +132,8 @@ long copies_run(struct thread *t, struct copying *c)
   /* A device might give real random bits; programs fall back to read. */
   if (S_ISCHR(c->from.d.file.st_mode))
     return -EINVAL;
-  const int is_short = c->kind != COPYING_SENDFILE && c->kind != COPYING_FILE_RANGE;
-  node.must_poll = 1;
+  const bool is_short = c->kind != COPYING_SENDFILE && c->kind != COPYING_FILE_RANGE;
+  node.must_poll = true;
   do {
     n = copy_piece(t, c);
     t->moved += n > 0 ? (size_t)n : 0;

@@ -82,7 +82,7 @@ void drive_install(void)
 
 void drive_evict(struct content *c, off_t at, off_t end)
 {
-  const int is_mapped = c->image >= 0;
+  const bool is_mapped = c->image >= 0;
   volume_evict(&tree_volume, &c->file, at, end);
   if (is_mapped && c->image < 0)
     mapped_begin(c);
@@ -98,20 +98,20 @@ void drive_evict_all(void)
 struct sighting {
   const struct entry *entry;
   const struct content *content;
-  int is_void;
+  bool is_void;
 };
 
 static void note_lost_name(const struct sighting *before, const struct map *named)
 {
   const struct entry *e = before->entry;
-  const int is_real_again = e->is_void && !before->is_void && access(e->path, F_OK) == 0;
+  const bool is_real_again = e->is_void && !before->is_void && access(e->path, F_OK) == 0;
   if (before->content != nullptr && before->content != e->content)
     notes_add(TURN_NOTE_LOST_NAME, e->path);
   else if (is_real_again || (e->content != nullptr && map_get(named, e->content->inode) == nullptr))
     notes_add(TURN_NOTE_LOST_REMOVAL, e->path);
 }
 
-size_t drive_lose_power(uint64_t seed, int leaves_zeros)
+size_t drive_lose_power(uint64_t seed, bool leaves_zeros)
 {
   static struct bytes sightings;
   static struct map named; /* contents, by their inodes */

@@ -16,7 +16,7 @@ void drive_evict_all(void);
 
 /* Simulates a power failure, and adds a note for each loss. All processes must have ended. Returns
  * the number of changes, to data and to names, that were undone. */
-size_t drive_lose_power(uint64_t seed, int leaves_zeros);
+size_t drive_lose_power(uint64_t seed, bool leaves_zeros);
 
 /* Damages a file that matches `pattern`, if there is any, and adds a note with its path. The
  * program must not continue to run afterwards. */

@@ -99,7 +99,7 @@ static int go_to_interpreter(const struct thread *t, struct place *p)
   const int fd = S_ISREG(p->mode) ? open(place_real_path(t, p, real), O_RDONLY | O_CLOEXEC) : -1;
   if (fd < 0)
     return 0;
-  const int is_script = read(fd, line, sizeof line - 1) > 2 && strncmp(line, "#!", 2) == 0;
+  const bool is_script = read(fd, line, sizeof line - 1) > 2 && strncmp(line, "#!", 2) == 0;
   (void)close(fd);
   char *name = line + 2 + strspn(line + 2, " \t");
   name[strcspn(name, " \t\n")] = '\0';

@@ -80,7 +80,7 @@ static long open_at_once(struct thread *t, struct content *c, int flags)
 
 /* Returns whether an empty pipe has a writer. Without a writer, tee reports the end of the file.
  * Unlike read, tee consumes no data. */
-static int has_writer(int copy)
+static bool has_writer(int copy)
 {
   int ends[2];
   if (pipe2(ends, O_CLOEXEC) != 0)

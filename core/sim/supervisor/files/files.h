@@ -13,7 +13,7 @@
 /* --- io.c: reads and writes --------------------------------------------- */
 
 /* Returns 0 for the node's stdout, 1 for its stderr, and -1 for any other file. */
-int io_stream_of(const struct stat *file);
+[[nodiscard]] int io_stream_of(const struct stat *file);
 
 /* Extends the buffer of stdout (0) or stderr (1) by `count` bytes, and returns their address. */
 char *io_extend_output(int stream, size_t count);
@@ -58,7 +58,7 @@ long call_madvise(struct thread *t);
 void syncs_begin_turn(const struct turn_head *head);
 
 /* Begins the sync of a descriptor. */
-long syncs_begin(struct thread *t, const struct descriptor *d, int is_data_only);
+long syncs_begin(struct thread *t, const struct descriptor *d, bool is_data_only);
 
 /* Begins the sync of a range of a file that was just written. */
 long syncs_begin_range(struct thread *t, int fd, struct content *own, struct volume_sync range);
@@ -128,7 +128,7 @@ long call_umask(struct thread *t);
 
 /* --- listing.c ---------------------------------------------------------- */
 
-int listing_is_empty(const struct thread *t, const struct place *folder);
+bool listing_is_empty(const struct thread *t, const struct place *folder);
 long call_list(struct thread *t);
 
 #endif

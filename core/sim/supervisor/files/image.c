@@ -32,7 +32,7 @@ static void close_image(void)
   map_free(&contents);
 }
 
-static void need(int has_worked)
+static void need(bool has_worked)
 {
   if (has_worked)
     return;
@@ -124,7 +124,7 @@ static struct content *load_content(const struct record *r)
   c->original_inode = r->original_inode;
   c->changed = r->changed;
   c->accessed = r->accessed;
-  c->file.has_reached_disk = (int)r->has_reached_disk;
+  c->file.has_reached_disk = r->has_reached_disk != 0;
   for (get(&e, sizeof e); e.bytes > 0; get(&e, sizeof e)) {
     need(lseek(c->fd, e.at, SEEK_SET) == e.at);
     copy(c->fd, image, e.bytes);

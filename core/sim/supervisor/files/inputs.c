@@ -9,23 +9,23 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-static int is_recording;
+static bool is_recording;
 static struct map noted; /* hashes of paths */
 
-void inputs_record(int is_on)
+void inputs_record(bool is_on)
 {
   is_recording = is_on;
   map_free(&noted);
 }
 
-int inputs_are_recorded(void)
+bool inputs_are_recorded(void)
 {
   return is_recording;
 }
 
 /* Returns whether a file has changed too recently for its stamp to be trusted. A second change
  * within the same tick of the file system's clock would leave the same stamp. */
-static int is_too_new(const struct stat *file)
+static bool is_too_new(const struct stat *file)
 {
   struct timespec now = {};
   (void)syscall(SYS_clock_gettime, CLOCK_REALTIME, &now); /* the vDSO's instruction would trap */
@@ -33,7 +33,7 @@ static int is_too_new(const struct stat *file)
   return (now.tv_sec - file->st_ctim.tv_sec) * SECOND + now.tv_nsec - file->st_ctim.tv_nsec < tick;
 }
 
-static void note(const char *path, int is_listed)
+static void note(const char *path, bool is_listed)
 {
   char text[PATH_MAX + 64];
   struct stat file;
@@ -62,10 +62,10 @@ static void note(const char *path, int is_listed)
 
 void inputs_note_lookup(const char *path)
 {
-  note(path, 0);
+  note(path, false);
 }
 
 void inputs_note_listing(const char *path)
 {
-  note(path, 1);
+  note(path, true);
 }

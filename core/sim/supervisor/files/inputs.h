@@ -4,8 +4,8 @@
 #define HEARSAY_SIM_SUPERVISOR_FILES_INPUTS_H
 
 /* Turns the recording on or off. While it is off, the functions below record nothing. */
-void inputs_record(int is_on);
-int inputs_are_recorded(void);
+void inputs_record(bool is_on);
+bool inputs_are_recorded(void);
 
 /* Records that the program looks up a real path, whether or not a file exists there. The root's
  * path is the empty string. */

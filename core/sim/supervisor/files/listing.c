@@ -47,7 +47,7 @@ static void add(struct bytes *all, const char *name, uint64_t inode, unsigned ty
 
 /* Returns whether a name is the simulator's folder `store`. Listings omit it, since it appears only
  * with the first run, and would make later runs differ. */
-static int is_store(const char *folder, const char *name)
+static bool is_store(const char *folder, const char *name)
 {
   char ours[PATH_MAX];
   return strcmp(name, "store") == 0 && getcwd(ours, sizeof ours) != nullptr &&
@@ -56,13 +56,13 @@ static int is_store(const char *folder, const char *name)
 
 /* Returns whether a folder is for temporary files. Other programs on the machine fill such folders,
  * so a server lists only its own files there. */
-static int is_temporary(const char *folder)
+static bool is_temporary(const char *folder)
 {
   static const char *const folders[] = {"/tmp", "/var/tmp", "/dev/shm", "/run", "/run/lock"};
   for (size_t i = 0; i < COUNT(folders); i++)
     if (strcmp(folder, folders[i]) == 0)
-      return 1;
-  return 0;
+      return true;
+  return false;
 }
 
 static void add_real(const struct thread *t, struct bytes *all, const struct place *p)
@@ -90,7 +90,7 @@ static void add_real(const struct thread *t, struct bytes *all, const struct pla
 static void add_ids(const struct thread *t, struct bytes *all, const char *folder)
 {
   const struct proc_path in_proc = proc_split(t, folder);
-  const int has_threads = in_proc.owner != nullptr && strcmp(in_proc.rest, "/task") == 0;
+  const bool has_threads = in_proc.owner != nullptr && strcmp(in_proc.rest, "/task") == 0;
   char name[16];
   if (!has_threads && strcmp(folder, "/proc") != 0)
     return;
@@ -130,7 +130,7 @@ static struct listing list(const struct thread *t, const struct place *p)
   return l;
 }
 
-int listing_is_empty(const struct thread *t, const struct place *folder)
+bool listing_is_empty(const struct thread *t, const struct place *folder)
 {
   return list(t, folder).count == 2;
 }

@@ -21,7 +21,7 @@ static void make_own(struct thread *t, int fd, int would_wait)
 {
   struct place p;
   if (t->is_retry || place_of_fd(t, fd, &p) != 0 || place_is_special(&p) ||
-      place_own(t, &p, 0) != 0)
+      place_own(t, &p, false) != 0)
     return;
   if (would_wait)
     usage_note(TURN_NOTE_LOCKED, p.path);
@@ -40,7 +40,7 @@ long call_flock(struct thread *t)
   if (!(how & LOCK_UN))
     make_own(t, fd, !(how & LOCK_NB));
   const int copy = descriptors_watch(t, fd, 0);
-  node.must_poll = 1;
+  node.must_poll = true;
   if (flock(copy, how | LOCK_NB) == 0) /* the lock belongs to the open file, which we share */
     return 0;
   if (errno != EWOULDBLOCK)
@@ -66,6 +66,6 @@ long locks_wait(struct thread *t, int fd, int command, long lock_at)
   make_own(t, fd, 1);
   const long result =
     inject_call(t, SYS_fcntl, (long[6]){fd, command == F_SETLKW ? F_SETLK : F_OFD_SETLK, lock_at});
-  node.must_poll = 1;
+  node.must_poll = true;
   return result == -EAGAIN ? wait_for_lock(t) : result;
 }

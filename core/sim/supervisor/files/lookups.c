@@ -28,13 +28,13 @@
 
 /* Returns whether the program may open this real file directly. Real devices, pipes and sockets
  * lead out of the node, but /dev/null, zero, full and random do not. */
-static int is_harmless(const struct thread *t, const struct place *p, int is_writing)
+static bool is_harmless(const struct thread *t, const struct place *p, bool is_writing)
 {
   struct stat file;
   const struct proc_path in_proc = proc_split(t, p->path);
   if (in_proc.owner != nullptr &&
       (tree_below(in_proc.rest, "/fd") != nullptr || strcmp(in_proc.rest, "/comm") == 0))
-    return 1;
+    return true;
   if (!S_ISCHR(p->mode))
     return !is_writing && (S_ISREG(p->mode) || S_ISDIR(p->mode));
   return stat(p->path, &file) == 0 && major(file.st_rdev) == 1 && minor(file.st_rdev) >= 3 &&
@@ -51,9 +51,9 @@ static int check_access(mode_t mode, int wanted)
   return wanted & ~allowed ? -EACCES : 0;
 }
 
-static int prepare_own(const struct place *p, int flags, int is_writing)
+static int prepare_own(const struct place *p, int flags, bool is_writing)
 {
-  const int is_reading = (flags & O_ACCMODE) != O_WRONLY;
+  const bool is_reading = (flags & O_ACCMODE) != O_WRONLY;
   if (S_ISSOCK(p->mode))
     return -ENXIO;
   const int error = check_access(p->mode, (is_reading ? R_OK : 0) | (is_writing ? W_OK : 0));
@@ -63,7 +63,7 @@ static int prepare_own(const struct place *p, int flags, int is_writing)
 /* Checks an open, and makes the file the node's own if the program may write to it. */
 static int prepare(const struct thread *t, struct place *p, int flags, mode_t mode)
 {
-  const int is_writing = (flags & (O_WRONLY | O_RDWR | O_TRUNC)) != 0;
+  const bool is_writing = (flags & (O_WRONLY | O_RDWR | O_TRUNC)) != 0;
   if (p->mode == 0)
     return flags & O_CREAT ? place_create(t, p, S_IFREG | mode) : -ENOENT;
   if (flags & O_CREAT && flags & O_EXCL)
@@ -108,7 +108,7 @@ static long open_unnamed(struct thread *t, const struct place *folder, int flags
   return fd;
 }
 
-static int is_library(const char *path)
+static bool is_library(const char *path)
 {
   return fnmatch("*.so", path, 0) == 0 || fnmatch("*.so.[0-9]*", path, 0) == 0 ||
          fnmatch("*.jar", path, 0) == 0;
@@ -136,7 +136,7 @@ static long open_real(struct thread *t, const struct place *p, int flags)
  * their files that way. */
 static void note_open(const struct place *p, int flags)
 {
-  const int is_read = p->own != nullptr && S_ISREG(p->mode) && (flags & O_ACCMODE) == O_RDONLY;
+  const bool is_read = p->own != nullptr && S_ISREG(p->mode) && (flags & O_ACCMODE) == O_RDONLY;
   if (p->mode == 0 && flags & O_CREAT)
     usage_note(TURN_NOTE_WROTE, p->path);
   if (p->own != nullptr && S_ISREG(p->mode))
@@ -179,7 +179,7 @@ static struct timespec timespec_of(int64_t ns)
 
 /* Replaces the fields of a stat that would differ from run to run. A real file keeps its
  * modification time, which programs use to tell whether a cache is fresh. */
-static void settle(struct stat *file, int is_special)
+static void settle(struct stat *file, bool is_special)
 {
   const struct content *own =
     S_ISFIFO(file->st_mode) ? fifos_content_of(file) : tree_content_of(file);
@@ -218,7 +218,7 @@ static int stat_fd(struct thread *t, long fd, struct stat *file)
   const int copy = descriptors_watch(t, (int)fd, 0);
   if (copy < 0 || fstat(copy, file) != 0)
     return -EBADF;
-  settle(file, 0);
+  settle(file, false);
   return 0;
 }
 
@@ -242,7 +242,7 @@ static int stat_path(struct thread *t, const struct path_request *r, struct stat
   const int error = ask_for(t, r, &p);
   if (error != 0)
     return error;
-  const int is_link = S_ISLNK(p.mode) && p.own == nullptr;
+  const bool is_link = S_ISLNK(p.mode) && p.own == nullptr;
   if (fstatat(AT_FDCWD, place_real_path(t, &p, real), file, is_link ? AT_SYMLINK_NOFOLLOW : 0) != 0)
     return -errno;
   if (r->flags & AT_SYMLINK_NOFOLLOW &&

@@ -68,7 +68,7 @@ static void collect(struct search *s, int copy, struct content *own)
     tree_need(map_set(&s->open, own->inode, own));
 }
 
-static int may_be_freed(const struct content *c)
+static bool may_be_freed(const struct content *c)
 {
   return c->links == 0 && !c->file.is_freed;
 }

@@ -19,7 +19,7 @@ enum { MAX_LINKS = 40, MAX_LENGTH = PATH_MAX - 32 }; /* leaves room for a pid */
 
 /* --- what a program may see --------------------------------------------- */
 
-static int has_last_name(const char *path, const char *name)
+static bool has_last_name(const char *path, const char *name)
 {
   const char *slash = strrchr(path, '/');
   return slash != nullptr && strcmp(slash + 1, name) == 0;
@@ -27,12 +27,12 @@ static int has_last_name(const char *path, const char *name)
 
 /* Python's caches are hidden, since any run of the program, even in real time, may write them. The
  * caches of installed libraries stay visible, since a start takes a second without them. */
-static int is_python_cache(const char *path)
+static bool is_python_cache(const char *path)
 {
   return has_last_name(path, "__pycache__");
 }
 
-int place_is_hidden(const struct thread *t, const char *path)
+bool place_is_hidden(const struct thread *t, const char *path)
 {
   if (is_python_cache(path))
     return strstr(path, "/lib/py") == nullptr && strstr(path, "/lib64/py") == nullptr;
@@ -40,13 +40,13 @@ int place_is_hidden(const struct thread *t, const char *path)
          strcmp(path, "/dev/tty") == 0;
 }
 
-int place_is_special(const struct place *p)
+bool place_is_special(const struct place *p)
 {
   return tree_is_within(p->path, "/proc") || tree_is_within(p->path, "/sys") ||
          (tree_is_within(p->path, "/dev") && !tree_is_within(p->path, "/dev/shm"));
 }
 
-int place_is_all_own(const struct place *p)
+bool place_is_all_own(const struct place *p)
 {
   return p->own != nullptr && p->own->original_inode == 0;
 }
@@ -73,7 +73,7 @@ char *place_real_path(const struct thread *t, const struct place *p, char to[PAT
 
 /* Finds out what is at p->path, and fills in the place. A folder that the node has created contains
  * no real files. */
-static int look(const struct thread *t, struct place *p, int is_in_own_folder)
+static int look(const struct thread *t, struct place *p, bool is_in_own_folder)
 {
   char real[PATH_MAX];
   struct stat file;
@@ -94,7 +94,7 @@ static int look(const struct thread *t, struct place *p, int is_in_own_folder)
 static int go_to(const struct thread *t, struct place *p, const char *path)
 {
   (void)snprintf(p->path, sizeof p->path, "%s", strcmp(path, "/") == 0 ? "" : path);
-  return look(t, p, 0);
+  return look(t, p, false);
 }
 
 static int go_up(const struct thread *t, struct place *p)
@@ -102,7 +102,7 @@ static int go_up(const struct thread *t, struct place *p)
   char *slash = strrchr(p->path, '/');
   if (slash != nullptr)
     *slash = '\0';
-  return look(t, p, 0);
+  return look(t, p, false);
 }
 
 static int go_down(const struct thread *t, struct place *p, struct slice name)
@@ -135,7 +135,7 @@ long place_read_link(const struct thread *t, const struct place *p, char to[PATH
 {
   char real[PATH_MAX];
   struct stat file;
-  const int is_in_proc = proc_split(t, p->path).owner != nullptr;
+  const bool is_in_proc = proc_split(t, p->path).owner != nullptr;
   const int made_up = is_in_proc ? proc_read_link(t, p->path, to) : 0;
   if (made_up > 0 || !S_ISLNK(p->mode))
     return made_up > 0 ? made_up : -EINVAL;
@@ -160,27 +160,27 @@ long place_read_link(const struct thread *t, const struct place *p, char to[PATH
 
 /* Returns whether a link in /proc leads to a file without a path, such as a pipe or a removed file.
  * If so, the place keeps the link's path, and gets the mode of that file. */
-static int is_dead_end(const struct thread *t, struct place *p)
+static bool is_dead_end(const struct thread *t, struct place *p)
 {
   char real[PATH_MAX], target[2];
   struct stat file;
   if (proc_split(t, p->path).owner == nullptr)
-    return 0;
+    return false;
   struct content *own = behind_link(place_real_path(t, p, real), &file);
   if (own != nullptr && own->links == 0) {
     if (own->fd < 0)
       own->fd = open(real, (S_ISFIFO(own->mode) ? O_PATH : O_RDWR) | O_CLOEXEC);
     p->own = own;
     p->mode = own->mode;
-    return 1;
+    return true;
   }
   if (own != nullptr ||
       (file.st_nlink > 0 && readlink(real, target, sizeof target) > 0 && target[0] == '/'))
-    return 0;
+    return false;
   p->mode =
     /* An eventfd has no file type. */
     file.st_mode & S_IFMT ? file.st_mode : file.st_mode | S_IFSOCK;
-  return 1;
+  return true;
 }
 
 /* Follows a path from a place. `links` counts the links on the way. */
@@ -221,11 +221,11 @@ static int walk(const struct thread *t, struct place *p, const char *path, int f
 int place_of_fd(const struct thread *t, long fd, struct place *p)
 {
   int links = 0;
-  p->is_diverted = p->has_slash = 0;
+  p->is_diverted = p->has_slash = false;
   if ((int)fd == AT_FDCWD)
     return go_to(t, p, t->process->folder);
   (void)snprintf(p->path, sizeof p->path, "/proc/self/fd/%d", (int)fd);
-  if (look(t, p, 0) != 0 || p->mode == 0)
+  if (look(t, p, false) != 0 || p->mode == 0)
     return -EBADF;
   return follow(t, p, &links);
 }
@@ -233,7 +233,7 @@ int place_of_fd(const struct thread *t, long fd, struct place *p)
 int place_resolve(const struct thread *t, long at, const char *path, long flags, struct place *p)
 {
   int links = 0;
-  p->is_diverted = 0;
+  p->is_diverted = false;
   p->has_slash = path[0] != '\0' && path[strlen(path) - 1] == '/';
   p->path[0] = '\0';
   if (path[0] == '\0' && !(flags & AT_EMPTY_PATH))
@@ -264,8 +264,8 @@ int place_check_folder(const struct place *p)
   (void)snprintf(folder, sizeof folder, "%.*s", slash != nullptr ? (int)(slash - p->path) : 0,
                  p->path);
   const struct entry *e = tree_find(folder);
-  const int is_read_only = e != nullptr && e->content != nullptr &&
-                           e->content->original_inode == 0 && !(e->content->mode & S_IWUSR);
+  const bool is_read_only = e != nullptr && e->content != nullptr &&
+                            e->content->original_inode == 0 && !(e->content->mode & S_IWUSR);
   return is_read_only && geteuid() != 0 ? -EACCES : 0;
 }
 
@@ -284,7 +284,7 @@ static int make(const struct thread *t, struct place *p, mode_t mode,
   p->own->file.is_in_memory = tree_is_in_memory(p->path);
   put(p->path, p->own);
   p->mode = mode;
-  p->is_diverted = 1;
+  p->is_diverted = true;
   return 0;
 }
 
@@ -328,7 +328,7 @@ static int own_bytes(const struct thread *t, struct place *p)
   return error;
 }
 
-int place_own(const struct thread *t, struct place *p, int is_emptied)
+int place_own(const struct thread *t, struct place *p, bool is_emptied)
 {
   char path[PATH_MAX];
   struct stat real;
@@ -339,7 +339,7 @@ int place_own(const struct thread *t, struct place *p, int is_emptied)
   if (!(S_ISREG(p->mode) || S_ISDIR(p->mode)) || place_is_special(p) ||
       stat(place_real_path(t, p, path), &real) != 0)
     return -EPERM;
-  const int has_bytes = S_ISREG(p->mode) && !is_emptied;
+  const bool has_bytes = S_ISREG(p->mode) && !is_emptied;
   const int error = has_bytes ? own_bytes(t, p) : make(t, p, p->mode, tree_put_copy);
   if (error != 0 || p->own == nullptr)
     return error;

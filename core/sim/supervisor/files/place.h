@@ -10,8 +10,8 @@ struct place {
   char path[PATH_MAX]; /* absolute and without links; empty for the root */
   mode_t mode;         /* 0: nothing is there */
   struct content *own; /* NULL unless it is one of the node's own files */
-  int is_diverted;     /* the kernel would not find this file by the program's path */
-  int has_slash;       /* the program's path ends with a slash, so it must name a folder */
+  bool is_diverted;    /* the kernel would not find this file by the program's path */
+  bool has_slash;      /* the program's path ends with a slash, so it must name a folder */
 };
 
 /* Resolves the path at an address, from the folder `at` (or AT_FDCWD). `flags` may have
@@ -36,13 +36,13 @@ char *place_real_path(const struct thread *t, const struct place *p, char to[PAT
 long place_read_link(const struct thread *t, const struct place *p, char to[PATH_MAX]);
 
 /* Returns whether a real file is hidden, because it differs from run to run. */
-int place_is_hidden(const struct thread *t, const char *path);
+bool place_is_hidden(const struct thread *t, const char *path);
 
 /* Returns whether the place is in /proc, /sys or /dev, where a program cannot make files. */
-int place_is_special(const struct place *p);
+bool place_is_special(const struct place *p);
 
 /* Returns whether the place is a folder without real files. */
-int place_is_all_own(const struct place *p);
+bool place_is_all_own(const struct place *p);
 
 /* Tells the simulator that the run depends on the code at a place, if that is a real file. */
 void place_note_program(const struct place *p);
@@ -60,6 +60,6 @@ int place_create(const struct thread *t, struct place *p, mode_t mode);
 
 /* Makes a real file, folder or link the node's own, with a copy of its bytes unless `is_emptied`.
  * Returns 0, or -errno. */
-int place_own(const struct thread *t, struct place *p, int is_emptied);
+int place_own(const struct thread *t, struct place *p, bool is_emptied);
 
 #endif

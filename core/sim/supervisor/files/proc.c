@@ -289,32 +289,32 @@ static int take_name(const char **rest, const char *name)
 
 struct proc_path proc_split(const struct thread *t, const char *path)
 {
-  struct proc_path p = {nullptr, tree_below(path, "/proc"), 0};
+  struct proc_path p = {nullptr, tree_below(path, "/proc"), false};
   if (p.rest == nullptr)
     return p;
   if (take_name(&p.rest, "self")) {
     p.owner = t->id == t->process->id ? t : node_thread(t->process->id);
   } else {
     p.owner = take_name(&p.rest, "thread-self") ? t : node_thread(take_number(&p.rest));
-    p.has_ids = 1;
+    p.has_ids = true;
   }
   const char *task = p.owner != nullptr ? tree_below(p.rest, "/task") : nullptr;
   if (task != nullptr) {
     const struct thread *other = node_thread(take_number(&task));
     p = (struct proc_path){other != nullptr && other->process == p.owner->process ? other : nullptr,
-                           task, 1};
+                           task, true};
   }
   return p;
 }
 
-int proc_is_hidden(const struct thread *t, const char *path)
+bool proc_is_hidden(const struct thread *t, const char *path)
 {
   if (tree_below(path, "/proc") == nullptr && tree_below(path, "/sys") == nullptr)
-    return 0;
+    return false;
   const struct proc_path p = proc_split(t, path);
   const char *name = p.owner != nullptr ? p.rest : path;
   if (!node.is_server && strstr(name, "/net") != nullptr)
-    return 1;
+    return true;
   for (const struct shown *s = p.owner != nullptr ? of_process : of_machine; s->path != nullptr;
        s++)
     if (tree_is_within(name, s->path) || tree_below(s->path, name) != nullptr)
@@ -328,7 +328,7 @@ int proc_refuse(const struct thread *t, const char *path)
                                          "/smaps"};
   char real[PATH_MAX + 16];
   const struct proc_path p = proc_split(t, path);
-  int is_needed = p.owner != nullptr;
+  bool is_needed = p.owner != nullptr;
   for (size_t i = 0; i < COUNT(optional); i++)
     is_needed = is_needed && !tree_is_within(p.rest, optional[i]);
   if (is_needed)

@@ -13,7 +13,7 @@
 struct proc_path {
   const struct thread *owner; /* NULL: the path is not in such a folder */
   const char *rest;           /* such as "/fd/1", or "" */
-  int has_ids;                /* the path has virtual ids, so the kernel cannot follow it */
+  bool has_ids;               /* the path has virtual ids, so the kernel cannot follow it */
 };
 
 /* Splits a path in /proc into its owner and the rest. In this file, all paths are absolute, and as
@@ -21,7 +21,7 @@ struct proc_path {
 struct proc_path proc_split(const struct thread *t, const char *path);
 
 /* Returns whether a path is below /proc or /sys, and hidden. */
-int proc_is_hidden(const struct thread *t, const char *path);
+bool proc_is_hidden(const struct thread *t, const char *path);
 
 /* Refuses an open of a hidden file, and returns -ENOENT. The user gets a warning, either now or
  * only if the program ends because of the refusal. */
@@ -36,7 +36,7 @@ int proc_read_link(const struct thread *t, const char *path, char to[PATH_MAX]);
 
 /* If `path` is a file that we make up, returns a descriptor of ours with its text. Otherwise
  * returns -1. */
-int proc_make_up(const struct thread *t, const char *path);
+[[nodiscard]] int proc_make_up(const struct thread *t, const char *path);
 
 /* Sets the function that writes the rows of /proc/net/tcp and /proc/net/udp. */
 void proc_on_sockets(void (*list)(int fd, int protocol));

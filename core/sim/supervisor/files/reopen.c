@@ -20,7 +20,7 @@ void reopen_later(const char *path, const struct stat *real, struct content *c)
   c->original_device = real->st_dev;
   c->original_inode = real->st_ino;
   for (struct process *p = node.processes; p != nullptr; p = p->next) {
-    p->has_stale_files = 1;
+    p->has_stale_files = true;
     if (!p->has_ended && tracee_visit_mappings(p, maps_shared, &path))
       (void)notes_refuse(0, "changed the real file %s while it had it open with mmap", path);
   }
@@ -80,7 +80,7 @@ void reopen_stale_files(struct thread *t)
   static struct search s;
   if (!t->process->has_stale_files)
     return;
-  t->process->has_stale_files = 0;
+  t->process->has_stale_files = false;
   s.thread = t;
   s.found.length = 0;
   (void)tracee_visit_fds(t->process, look_at, &s);

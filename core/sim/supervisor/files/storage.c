@@ -194,7 +194,7 @@ long storage_write(struct thread *t, const struct transfer *x, const struct desc
   if (written < 0)
     return written;
   t->moved = (size_t)written;
-  const int is_whole = (flags & O_SYNC) == O_SYNC || x->file_flags & RWF_SYNC;
+  const bool is_whole = (flags & O_SYNC) == O_SYNC || x->file_flags & RWF_SYNC;
   const struct volume_sync range = {
     .scope = is_whole ? VOLUME_FILE : VOLUME_DATA, .at = at, .end = at + written};
   return syncs_begin_range(t, d->fd, own, range);

@@ -21,7 +21,7 @@ static int option_of(int socket, int name)
   return value;
 }
 
-int streams_may_wait(int copy, int flags)
+bool streams_may_wait(int copy, int flags)
 {
   return !(flags & MSG_DONTWAIT) && !(fcntl(copy, F_GETFL) & O_NONBLOCK);
 }
@@ -75,10 +75,10 @@ static long write_piece(const struct thread *t, int copy, struct iovec from)
 /* Transfers at least `wanted` bytes for a blocking call. The kernel transfers the first bytes, and
  * so handles errors, signals and control messages. We transfer the rest whenever the descriptor is
  * ready. */
-static long move(struct thread *t, const struct transfer *x, int copy, size_t wanted, int is_read)
+static long move(struct thread *t, const struct transfer *x, int copy, size_t wanted, bool is_read)
 {
   long n = 1;
-  node.must_poll = 1;
+  node.must_poll = true;
   if (t->moved == 0) {
     n = streams_try(t, copy, x->number, x->args);
     if (n <= 0 && n != -EAGAIN)
@@ -115,7 +115,7 @@ long streams_read(struct thread *t, const struct transfer *x, const struct descr
   if (descriptors_ready(t) > 0) {
     const size_t wanted = is_socket && streams_may_wait(copy, x->flags) ? low_water(x, copy) : 1;
     t->spins = 0;
-    return wanted > 1 ? move(t, x, copy, wanted, 1) : CALL_KERNEL;
+    return wanted > 1 ? move(t, x, copy, wanted, true) : CALL_KERNEL;
   }
   if (!streams_may_wait(copy, x->flags) || (fcntl(copy, F_GETFL) & O_ACCMODE) == O_WRONLY) {
     schedule_spin(t, FREE_POLLS);
@@ -134,11 +134,11 @@ long streams_read(struct thread *t, const struct transfer *x, const struct descr
 long streams_write(struct thread *t, const struct transfer *x, const struct descriptor *d)
 {
   const int copy = d->copy, is_socket = S_ISSOCK(d->file.st_mode);
-  node.must_poll = 1;
+  node.must_poll = true;
   if (!is_socket && x->buffers.total <= PIPE_BUF && descriptors_ready(t) > 0)
     return CALL_KERNEL;
   if (streams_may_wait(copy, x->flags))
-    return move(t, x, copy, x->buffers.total, 0);
+    return move(t, x, copy, x->buffers.total, false);
   if (descriptors_ready(t) > 0)
     t->spins = 0;
   else

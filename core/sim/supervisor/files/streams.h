@@ -12,7 +12,7 @@ long streams_read(struct thread *t, const struct transfer *x, const struct descr
 long streams_write(struct thread *t, const struct transfer *x, const struct descriptor *d);
 
 /* Returns whether a call with these flags, such as MSG_DONTWAIT, may wait for this descriptor. */
-int streams_may_wait(int copy, int flags);
+bool streams_may_wait(int copy, int flags);
 
 /* Makes a blocking call wait until it can proceed. If the call has already transferred some bytes,
  * a signal or a time-out ends it with that count. `timeout_option` is SO_RCVTIMEO or

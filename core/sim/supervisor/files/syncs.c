@@ -14,7 +14,7 @@
 
 static int64_t sync_ns;
 
-static int is_of_disk(const struct volume_sync *s)
+static bool is_of_disk(const struct volume_sync *s)
 {
   return s->scope == VOLUME_DISK || s->scope == VOLUME_SILENT;
 }
@@ -53,14 +53,14 @@ void syncs_begin_turn(const struct turn_head *head)
 }
 
 /* Completes the thread's sync, and returns the result of its call. */
-static long end(struct thread *t, int has_failed)
+static long end(struct thread *t, bool has_failed)
 {
   const int copy = tree_volume.failures > 0 ? descriptors_watch(t, t->sync.fd, 0) : -1;
   unsigned errors = copy >= 0 ? open_files_errors(copy) : 0;
   const int result = volume_end_sync(&tree_volume, &t->sync.request, &errors);
   if (copy >= 0)
     open_files_set_errors(copy, errors);
-  t->sync.is_waiting = 0;
+  t->sync.is_waiting = false;
   rules_trace(
     t->sync.content,
     (struct disk_step){.call = "synced", .outcome = result == 0 ? DISK_WORKS : DISK_FAILS});
@@ -72,7 +72,7 @@ static long end(struct thread *t, int has_failed)
 /* No signal interrupts the wait. */
 long syncs_await(struct thread *t)
 {
-  return node.clock->now < t->deadline ? CALL_PARK : end(t, 0);
+  return node.clock->now < t->deadline ? CALL_PARK : end(t, false);
 }
 
 static long fail(struct thread *t)
@@ -84,7 +84,7 @@ static long fail(struct thread *t)
     if (volume_must_write(&tree_volume, s, &c->file) &&
         rules_look_up(rules_path_of(c), DISK_SYNC) == DISK_FAILS)
       volume_fail_sync(&tree_volume, s, &c->file);
-  return end(t, 1);
+  return end(t, true);
 }
 
 /* Begins a sync. `own` is NULL for the whole disk, and for a real file or folder. `fd` is -1 if the
@@ -99,7 +99,7 @@ static long begin(struct thread *t, int fd, struct content *own, struct volume_s
        c = c->next)
     mapped_compare_touched(t, c);
   volume_begin_sync(&tree_volume, &request);
-  t->sync = (struct disk_wait){.is_waiting = 1, .fd = fd, .content = own, .request = request};
+  t->sync = (struct disk_wait){.is_waiting = true, .fd = fd, .content = own, .request = request};
   const enum disk_outcome outcome = look_up(t, &path);
   rules_report(path, DISK_SYNC, outcome);
   rules_trace(own, (struct disk_step){.call = "sync"});
@@ -120,7 +120,7 @@ long syncs_begin_range(struct thread *t, int fd, struct content *own, struct vol
   return begin(t, fd, own, range);
 }
 
-long syncs_begin(struct thread *t, const struct descriptor *d, int is_data_only)
+long syncs_begin(struct thread *t, const struct descriptor *d, bool is_data_only)
 {
   static struct volume_file unchanged; /* stands for a real file */
   if (!S_ISREG(d->file.st_mode) && !S_ISDIR(d->file.st_mode))

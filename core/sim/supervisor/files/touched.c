@@ -116,13 +116,13 @@ static void advise(struct thread *t, const struct view *view, int advice)
 void touched_visit(struct thread *t, struct content *c,
                    void (*visit)(struct content *c, off_t at, off_t end))
 {
-  static int does_pagemap_work; /* a sandbox may fill it with zeroes */
+  static bool does_pagemap_work; /* a sandbox may fill it with zeroes */
   struct stat file;
   struct views v = {.content = c};
-  const int is_large = fstat(c->fd, &file) == 0 && file.st_blocks * BLOCK_BYTES > SMALL_FILE_BYTES;
+  const bool is_large = fstat(c->fd, &file) == 0 && file.st_blocks * BLOCK_BYTES > SMALL_FILE_BYTES;
   const uint64_t layout = is_large ? find_views(&v) : 0;
-  const int is_same = layout != 0 && layout == c->layout;
-  int is_complete = is_same;
+  const bool is_same = layout != 0 && layout == c->layout;
+  bool is_complete = is_same;
   for (size_t i = 0; i < v.count; i++) {
     const long found = visit_view(&v.all[i], c, visit);
     does_pagemap_work |= found > 0;

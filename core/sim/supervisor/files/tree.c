@@ -14,7 +14,7 @@ struct renaming {
   struct volume_name name; /* must be first */
   struct entry *entry;
   struct content *before;
-  int was_void;
+  bool was_void;
 };
 
 struct volume tree_volume;
@@ -152,7 +152,7 @@ static void set_content(struct entry *e, struct content *c)
   e->content = c;
 }
 
-void tree_end_renaming(struct volume_name *n, int is_durable)
+void tree_end_renaming(struct volume_name *n, bool is_durable)
 {
   struct renaming *r = (struct renaming *)n;
   if (!is_durable) {
@@ -186,7 +186,7 @@ static struct entry *entry_at(const char *path)
   e = node_need(calloc(1, sizeof *e));
   e->next = entries;
   entries = e;
-  e->is_void = 1;
+  e->is_void = true;
   e->path = node_need(strdup(path));
   tree_need(map_set(&by_path, key_of(path), e));
   return e;
@@ -196,7 +196,7 @@ void tree_put_copy(const char *path, struct content *c)
 {
   struct entry *e = entry_at(path);
   set_content(e, c);
-  e->is_void = 0;
+  e->is_void = false;
   touch_folder_of(path);
 }
 
@@ -230,12 +230,12 @@ const char *tree_below(const char *path, const char *folder)
   return strncmp(path, folder, length) == 0 && path[length] == '/' ? path + length + 1 : nullptr;
 }
 
-int tree_is_within(const char *path, const char *folder)
+bool tree_is_within(const char *path, const char *folder)
 {
   return strcmp(path, folder) == 0 || tree_below(path, folder) != nullptr;
 }
 
-int tree_is_in_memory(const char *path)
+bool tree_is_in_memory(const char *path)
 {
   return tree_is_within(path, "/dev/shm");
 }

@@ -33,8 +33,8 @@ struct content {
   off_t stale_at, stale_end; /* the latest write by a call, which the image does not have yet */
   uint64_t layout;           /* a hash of its mappings: see touched.c */
 
-  int is_log;              /* see usage.h */
-  int is_changed_by_input; /* it was written after the program had read its input */
+  bool is_log;              /* see usage.h */
+  bool is_changed_by_input; /* it was written after the program had read its input */
   /* The number of the latest start that wrote, or read, this file (from 1); or 0. */
   int written_in, read_in;
   int kept_since; /* the start that first wrote its present bytes, or 0 */
@@ -43,8 +43,8 @@ struct content {
 struct entry {
   struct entry *next;
   struct content *content; /* NULL: removed, even if there is a real file */
-  int is_void; /* the entry is ignored, as after a power failure, so the real file shows */
-  char *path;  /* absolute, and without links */
+  bool is_void; /* the entry is ignored, as after a power failure, so the real file shows */
+  char *path;   /* absolute, and without links */
 };
 
 /* The volume that tracks which changes of these files are durable. */
@@ -98,7 +98,7 @@ void tree_move(const char *from, const char *to);
 
 /* Implements `end_name` of struct volume_host: keeps a change of a name if it is durable, and
  * otherwise undoes it. */
-void tree_end_renaming(struct volume_name *n, int is_durable);
+void tree_end_renaming(struct volume_name *n, bool is_durable);
 
 /* Closes the image of a mapped file. */
 void tree_forget_image(struct content *c);
@@ -110,10 +110,10 @@ void tree_touch(struct content *c);
 const char *tree_below(const char *path, const char *folder);
 
 /* Returns whether a path is that folder, or below it. */
-int tree_is_within(const char *path, const char *folder);
+bool tree_is_within(const char *path, const char *folder);
 
 /* Returns whether a path is in memory on a real machine too (/dev/shm), so that disk faults do not
  * affect it. */
-int tree_is_in_memory(const char *path);
+bool tree_is_in_memory(const char *path);
 
 #endif

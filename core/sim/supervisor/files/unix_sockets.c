@@ -36,11 +36,11 @@ static struct bound {
   int handle;
 } bound[MAX_BOUND];
 static int used;
-static int has_named_client; /* a socket with a name has called connect */
+static bool has_named_client; /* a socket with a name has called connect */
 
 void unix_reset(void)
 {
-  has_named_client = 0;
+  has_named_client = false;
   while (used > 0)
     (void)close(bound[--used].handle);
 }
@@ -76,14 +76,14 @@ static int check_local(const struct descriptor *d, const char *call)
   int type;
   if (getsockopt(d->copy, SOL_SOCKET, SO_TYPE, &type, &(socklen_t){sizeof type}) != 0)
     return -errno;
-  const int may_be_probe = type == SOCK_DGRAM && strcmp(call, "bind") == 0;
+  const bool may_be_probe = type == SOCK_DGRAM && strcmp(call, "bind") == 0;
   (void)notes_refuse(may_be_probe ? ENETDOWN : 0, "called %s on a network socket", call);
   return notes_decline(ENETDOWN, "network is down", "called %s on a network socket", call);
 }
 
 /* --- addresses ---------------------------------------------------------- */
 
-static int is_abstract(const struct address *a)
+static bool is_abstract(const struct address *a)
 {
   return a->name.sun_path[0] == '\0';
 }
@@ -134,11 +134,11 @@ static struct slice translate(struct slice real)
 
 /* Returns whether a bound socket is still open. We probe it with a datagram socket, which leaves no
  * connection behind. */
-static int is_open(const struct bound *b)
+static bool is_open(const struct bound *b)
 {
   const struct sockaddr_un name = real_name(b);
   const int asker = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-  const int is_refused =
+  const bool is_refused =
     connect(asker, (const struct sockaddr *)&name, sizeof name) != 0 && errno == ECONNREFUSED;
   (void)close(asker);
   return !is_refused;
@@ -171,13 +171,13 @@ long unix_bind(const struct thread *t, const struct descriptor *d, struct region
 
 /* Returns whether an address belongs to an optional system service. Libraries use these services to
  * look up users, hosts and UUIDs, or to log, and work without them. */
-static int is_optional(const struct address *a)
+static bool is_optional(const struct address *a)
 {
   static const char *const services[] = {"/run/nscd/", "/run/systemd/", "/run/uuidd/", "/dev/log"};
   for (size_t i = 0; i < COUNT(services); i++)
     if (strstr(a->name.sun_path, services[i]) != nullptr)
-      return 1;
-  return 0;
+      return true;
+  return false;
 }
 
 /* Finds the socket at an address. Returns 0, or -errno. */
@@ -201,7 +201,7 @@ static int look_up(const struct thread *t, const struct address *a, const struct
                       "called connect for the socket %.108s, outside this node", a->name.sun_path);
 }
 
-static int has_name(int copy)
+static bool has_name(int copy)
 {
   struct sockaddr_un name;
   socklen_t length = sizeof name;
@@ -235,7 +235,7 @@ long unix_connect(struct thread *t, const struct descriptor *d, struct region ad
   has_named_client |= has_name(d->copy);
   const long args[6] = {d->fd, shared_pages_lend_at(0, &name, sizeof name), sizeof name};
   const long result = streams_try(t, d->copy, SYS_connect, args);
-  node.must_poll = 1;
+  node.must_poll = true;
   if (result != -EAGAIN || !streams_may_wait(d->copy, 0))
     return result;
   descriptors_await_change(t); /* the listener's backlog is full */
@@ -296,13 +296,13 @@ static int convert_credentials(struct control *c, struct ucred (*convert)(struct
 {
   struct control_item item;
   struct ucred ids;
-  int has_any = 0;
+  bool has_any = false;
   for (size_t offset = 0; message_next_control(c, &offset, &item) == 1;)
     if (item.level == SOL_SOCKET && item.type == SCM_CREDENTIALS && item.size == sizeof ids) {
       memcpy(&ids, item.data, sizeof ids);
       ids = convert(ids);
       memcpy(item.data, &ids, sizeof ids);
-      has_any = 1;
+      has_any = true;
     }
   return has_any;
 }
@@ -330,7 +330,7 @@ static long send_to_address(struct thread *t, const struct transfer *x, const st
   const struct transfer real =
     message_redirect_send(x, (struct slice){(const char *)&name, sizeof name}, control);
   const long result = streams_try(t, d->copy, real.number, real.args);
-  node.must_poll = 1;
+  node.must_poll = true;
   if (result != -EAGAIN || !streams_may_wait(d->copy, x->flags))
     return result;
   descriptors_await_change(t);
@@ -346,7 +346,7 @@ long unix_send(struct thread *t, const struct transfer *x, const struct descript
     error = message_read_control(t, x->control, &c);
   if (error != 0)
     return error;
-  const int has_credentials = convert_credentials(&c, real_credentials);
+  const bool has_credentials = convert_credentials(&c, real_credentials);
   const struct slice control = {c.bytes, c.length};
   if (x->address.size != 0 && option_of(d, SO_TYPE) == SOCK_DGRAM)
     return send_to_address(t, x, d, control);
@@ -358,8 +358,8 @@ long unix_send(struct thread *t, const struct transfer *x, const struct descript
 
 long unix_receive(struct thread *t, const struct transfer *x, const struct descriptor *d)
 {
-  const int may_get_name = x->address.at != 0 && used > 0;
-  const int may_get_ids = x->control.size > 0 && option_of(d, SO_PASSCRED);
+  const bool may_get_name = x->address.at != 0 && used > 0;
+  const bool may_get_ids = x->control.size > 0 && option_of(d, SO_PASSCRED);
   if (t->moved > 0 || (!may_get_name && !may_get_ids))
     return streams_read(t, x, d);
   const struct transfer real = message_redirect_receive(x);

@@ -67,7 +67,7 @@ static void note_if_read_back(const struct content *c, const char *path)
 void usage_note_open(struct content *c, int flags)
 {
   const int access = flags & O_ACCMODE;
-  const int is_updated = access == O_RDWR && !(flags & (O_APPEND | O_TRUNC));
+  const bool is_updated = access == O_RDWR && !(flags & (O_APPEND | O_TRUNC));
   if (c->kept_since != start &&
       (access == O_RDONLY || (is_updated && (!c->is_log || c->file.was_synced))))
     note_if_read_back(c, tree_path_of(c));

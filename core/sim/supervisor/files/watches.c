@@ -54,7 +54,7 @@ static void enqueue(struct watcher *w, int id, uint32_t mask, uint32_t cookie, c
   memcpy(node_extend(&w->events, size), event, size);
   w->last_size = size;
   (void)!write(w->pipe, event, size);
-  node.must_poll = 1;
+  node.must_poll = true;
 }
 
 struct slice watches_events(const struct watcher *w)

@@ -420,7 +420,7 @@ static void emit_condition(const struct condition *c, uint32_t action)
 
 /* Returns whether a call stops a server whatever its arguments, though it may not stop other
  * programs. */
-static int stops_servers(const struct call *call)
+static bool stops_servers(const struct call *call)
 {
   return call->handler == call_close || call->handler == call_getsockopt ||
          (call->handler != nullptr && call->action == 0);
@@ -432,7 +432,7 @@ static void emit_call(unsigned number)
   const int always_stops = node.is_server && stops_servers(call);
   const uint32_t action = always_stops ? SECCOMP_RET_TRACE : call->action;
   const int start = length;
-  int has_conditions = 0;
+  bool has_conditions = false;
   if (action == 0 && number < FIRST_NEW_CALL)
     return;
   emit(BPF_JMP | BPF_JEQ, number, 0, 0);
@@ -443,7 +443,7 @@ static void emit_call(unsigned number)
   for (const struct condition *c = conditions; c < conditions + COUNT(conditions); c++)
     if (c->number == number && !always_stops) {
       emit_condition(c, action);
-      has_conditions = 1;
+      has_conditions = true;
     }
   emit(BPF_RET,
        has_conditions ? SECCOMP_RET_ALLOW

@@ -7,7 +7,7 @@
 #include "sim/supervisor/scheduler/schedule.h"
 
 /* Installs the seccomp filter in the calling process. Returns 0, or -1. */
-int calls_install_filter(void);
+[[nodiscard]] int calls_install_filter(void);
 
 /* Removes the timers, sockets and so on of the last start, whose processes have been freed. */
 void calls_restart(void);

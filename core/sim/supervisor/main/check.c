@@ -122,7 +122,7 @@ struct probe {
 static void make_socket_calls(struct probe *probe)
 {
   system_end_with_parent();
-  node.is_server = 1;
+  node.is_server = true;
   if (ptrace(PTRACE_TRACEME, 0, nullptr, nullptr) != 0 || raise(SIGSTOP) != 0 ||
       calls_install_filter() != 0)
     return;

@@ -62,7 +62,7 @@ static void make_parents(char *path, size_t start)
 }
 
 /* Returns whether the node has a file of its own at a path, or below it. */
-static int has_own_file(const char *path)
+static bool has_own_file(const char *path)
 {
   size_t length = strlen(path);
   while (length > 1 && path[length - 1] == '/')
@@ -70,8 +70,8 @@ static int has_own_file(const char *path)
   for (const struct entry *e = tree_entries(); e != nullptr; e = e->next)
     if (strncmp(e->path, path, length) == 0 &&
         (e->path[length] == '\0' || (e->path[length] == '/' && e->content != nullptr)))
-      return 1;
-  return 0;
+      return true;
+  return false;
 }
 
 /* Copies a symbolic link. An absolute link to one of the node's own files becomes a relative link
@@ -82,7 +82,7 @@ static int copy_link(const char *path, const struct entry *e)
   struct bytes text = {};
   if (pread(e->content->fd, target, sizeof target - 1, 0) < 0)
     return -1;
-  const int is_own = target[0] == '/' && has_own_file(target);
+  const bool is_own = target[0] == '/' && has_own_file(target);
   for (const char *slash = e->path; is_own && (slash = strchr(slash + 1, '/')) != nullptr;)
     memcpy(node_extend(&text, 3), "../", 3);
   const size_t size = strlen(target + is_own) + 1;
@@ -143,12 +143,12 @@ static void dump_process(const char *folder, const struct thread *t)
     (void)close(core.fd);
 }
 
-static int is_first_of_process(int place)
+static bool is_first_of_process(int place)
 {
   for (int i = 0; i < place; i++)
     if (node.threads[i]->process == node.threads[place]->process)
-      return 0;
-  return 1;
+      return false;
+  return true;
 }
 
 static void dump_crash(const char *folder, const struct core_file *crash)

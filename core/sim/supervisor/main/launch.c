@@ -25,7 +25,7 @@
 
 /* Returns whether a variable tends to differ between a user's terminals, or between two commands in
  * one terminal. Such variables would shift the program's addresses. */
-static int is_fleeting(const char *variable)
+static bool is_fleeting(const char *variable)
 {
   static const char *const starts[] = {
     "_=",        "OLDPWD=", "SHLVL=",      "COLUMNS=", "LINES=",     "TERM",       "COLORTERM=",
@@ -33,8 +33,8 @@ static int is_fleeting(const char *variable)
     "MFLAGS=",   "MAKE_",   "XDG_SESSION", "DBUS_",    "GNOME_TERM", "KONSOLE_",   "VSCODE_"};
   for (size_t i = 0; i < COUNT(starts); i++)
     if (strncmp(variable, starts[i], strlen(starts[i])) == 0)
-      return 1;
-  return 0;
+      return true;
+  return false;
 }
 
 static int compare_strings(const void *left, const void *right)

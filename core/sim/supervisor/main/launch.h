@@ -11,7 +11,7 @@ struct launch {
   char **commands; /* for /bin/sh */
   char **environment;
   const char *folder;
-  int has_stdout; /* if 0, their stdout goes to the node's stderr */
+  bool has_stdout; /* if false, their stdout goes to the node's stderr */
 };
 
 /* Starts all programs of a server. They stay stopped until the scheduler runs them. */

@@ -70,10 +70,10 @@ const char *order_text(const struct order *o, enum order_field field)
   return o->fields[field].count > 0 ? o->fields[field].items[0] : "";
 }
 
-int order_is_init(const struct order *o)
+bool order_is_init(const struct order *o)
 {
   for (enum order_field field = 0; field <= ORDER_PROGRAMS; field++)
     if (o->fields[field].count == 0)
-      return 0;
+      return false;
   return strcmp(order_text(o, ORDER_TYPE), "init") == 0;
 }

@@ -54,12 +54,12 @@ struct order {
 
 /* Parses a line into `o`, and frees the strings that `o` had before. Returns 0, or -1 if the line
  * is not a JSON object. */
-int order_read(struct order *o, struct slice line);
+[[nodiscard]] int order_read(struct order *o, struct slice line);
 
 /* Returns the first string of a field; "" if it has none. */
 const char *order_text(const struct order *o, enum order_field field);
 
 /* Returns whether an order is an init with all required fields. */
-int order_is_init(const struct order *o);
+bool order_is_init(const struct order *o);
 
 #endif

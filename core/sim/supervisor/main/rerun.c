@@ -30,26 +30,26 @@ void rerun_record(struct slice turn)
 
 int rerun_begin(void)
 {
-  const int can_help = node.failure[0] == ENDING_BUSY_THREAD && turns.length > 0 &&
-                       next_at == turns.length && spinning_plan_steps();
+  const bool can_help = node.failure[0] == ENDING_BUSY_THREAD && turns.length > 0 &&
+                        next_at == turns.length && spinning_plan_steps();
   next_at = can_help ? 0 : turns.length;
   sent_again = can_help ? 0 : sent;
   return can_help;
 }
 
-int rerun_next_turn(struct slice *turn)
+bool rerun_next_turn(struct slice *turn)
 {
   if (next_at == turns.length)
-    return 0;
+    return false;
   memcpy(&turn->length, turns.data + next_at, sizeof turn->length);
   turn->data = turns.data + next_at + sizeof turn->length;
   next_at += sizeof turn->length + turn->length;
-  return 1;
+  return true;
 }
 
 int rerun_repeats_answer(struct slice messages)
 {
-  const int is_repeated = next_at < turns.length;
+  const bool is_repeated = next_at < turns.length;
   if (turns.length == 0)
     return 0;
   if (!is_repeated && sent_again != sent)

@@ -16,7 +16,7 @@ void rerun_record(struct slice turn);
 int rerun_begin(void);
 
 /* Returns whether a rerun is under way. If so, stores its next turn in `turn`. */
-int rerun_next_turn(struct slice *turn);
+bool rerun_next_turn(struct slice *turn);
 
 /* Call this with the messages of each answer. Returns whether the simulator already has this
  * answer. Fails the node if the rerun has sent different messages than the run. */

@@ -17,7 +17,7 @@ static struct process *left_behind(const struct process *root)
   return nullptr;
 }
 
-int restarts_is_daemon(void)
+bool restarts_is_daemon(void)
 {
   return node.root->status == 0 && left_behind(node.root) != nullptr;
 }
@@ -35,7 +35,7 @@ void restarts_replace_root(const struct launch *how)
   exits_report(old->status, next_pause(old) == MAX_PAUSE ? TURN_LOOPS : TURN_RESTARTS);
   for (struct process *p; (p = left_behind(old)) != nullptr;)
     threads_signal(p, nullptr, &(siginfo_t){.si_signo = SIGKILL});
-  old->is_root = 0;
+  old->is_root = false;
   node.root = launch_command(how, old->command);
   node.root->pause = next_pause(old);
   node.root->started_at = node.clock->now + node.root->pause;

@@ -9,6 +9,6 @@
 void restarts_replace_root(const struct launch *how);
 
 /* Returns whether node.root has succeeded and left a process behind, as a daemon does. */
-int restarts_is_daemon(void);
+bool restarts_is_daemon(void);
 
 #endif

@@ -26,20 +26,20 @@ static int try_call(struct thread *t)
   const long result = call_try(t);
   if (node.current == nullptr) /* it has killed its own process */
     return 0;
-  t->is_retry = 1;
+  t->is_retry = true;
   t->is_parked = result == CALL_PARK;
   if (t->is_parked) {
     t->spins = 0;
     return 0;
   }
   descriptors_forget(t);
-  t->is_in_call = 0;
+  t->is_in_call = false;
   reopen_stale_files(t);
   if (result == CALL_KERNEL) {
     inject_rewind(t);
     return 1;
   }
-  const int is_interrupted = result == CALL_RESTART || result == CALL_RESTART_ALWAYS;
+  const bool is_interrupted = result == CALL_RESTART || result == CALL_RESTART_ALWAYS;
   /* The kernel restarts only a call that it has begun. On arm64 it keeps its own copy of the first
    * argument for that, so the last call that it has seen must have the thread's arguments. */
   if (is_interrupted)
@@ -51,18 +51,18 @@ static int try_call(struct thread *t)
 
 static void step(struct thread *t)
 {
-  t->is_awaiting_input = 0;
+  t->is_awaiting_input = false;
   if (t->is_in_call && !try_call(t))
     return;
   const int64_t start = node.clock->now;
   shortcuts_open(t);
-  const int is_at_call = threads_resume(t);
+  const bool is_at_call = threads_resume(t);
   watches_collect_closes();
   schedule_charge_shortcuts(shortcuts_collect());
   if (!is_at_call)
     return;
-  t->is_in_call = 1;
-  t->is_retry = t->has_run = 0;
+  t->is_in_call = true;
+  t->is_retry = t->has_run = false;
   t->moved = t->seen_signals = 0;
   t->batch = (struct batch){.began_at = node.clock->now};
   t->deadline = NEVER;
@@ -78,8 +78,8 @@ int64_t run_threads(int64_t now, struct slice input)
     node.clock->now = now;
   if (input.length > 0)
     schedule_take_input(input);
-  node.must_poll = 1;
-  node.must_end_turn = 0;
+  node.must_poll = true;
+  node.must_end_turn = false;
   while (!threads_are_done()) {
     const int64_t next_timer = timers_fire();
     struct thread *t = node.current = schedule_choose();

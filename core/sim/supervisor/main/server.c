@@ -26,15 +26,15 @@
 static struct order init;    /* the latest one */
 static struct launch launch; /* points into it */
 static char image_path[PATH_MAX];
-static int has_files, is_set_up;
+static bool has_files, is_set_up;
 
 void server_reset(void)
 {
-  has_files = is_set_up = 0;
-  inputs_record(0);
+  has_files = is_set_up = false;
+  inputs_record(false);
 }
 
-static int has_mode(const char *mode)
+static bool has_mode(const char *mode)
 {
   return strcmp(order_text(&init, ORDER_MODE), mode) == 0;
 }
@@ -108,13 +108,13 @@ static void start(void)
   else
     make_files();
   volume_commit(&tree_volume);
-  has_files = 1;
+  has_files = true;
 }
 
 static void end_set_up(void)
 {
   volume_sync_all(&tree_volume);
-  is_set_up = 1;
+  is_set_up = true;
 }
 
 void server_note_ports(void)
@@ -163,13 +163,13 @@ void server_take(struct slice line)
 
 /* --- ending ------------------------------------------------------------- */
 
-int server_lacks_command(void)
+bool server_lacks_command(void)
 {
   const int status = WIFEXITED(node.root->status) ? WEXITSTATUS(node.root->status) : 0;
   return node.is_server && (status == 126 || status == 127);
 }
 
-static int may_restart(void)
+static bool may_restart(void)
 {
   return has_mode("restart") || (has_mode("restart until set up") && !is_set_up);
 }

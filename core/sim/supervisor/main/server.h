@@ -18,6 +18,6 @@ void server_note_ports(void);
 int server_take_exit(void);
 
 /* Returns whether the shell of a server has ended because it could not find or run a command. */
-int server_lacks_command(void);
+bool server_lacks_command(void);
 
 #endif

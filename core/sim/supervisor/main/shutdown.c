@@ -6,11 +6,11 @@
 
 #include <signal.h>
 
-static int has_begun;
+static bool has_begun;
 
 void shutdown_forget(void)
 {
-  has_begun = 0;
+  has_begun = false;
 }
 
 static void terminate(struct process *p)
@@ -21,11 +21,11 @@ static void terminate(struct process *p)
 /* A root that has called exec only once is still the shell, so the program is its child. */
 static void terminate_command(struct process *root)
 {
-  int has_child = 0;
+  bool has_child = false;
   for (struct process *p = node.processes; p != nullptr && root->programs <= 1; p = p->next)
     if (p->parent == root && !p->has_ended) {
       terminate(p);
-      has_child = 1;
+      has_child = true;
     }
   if (!has_child)
     terminate(root);
@@ -33,7 +33,7 @@ static void terminate_command(struct process *root)
 
 void shutdown_begin(void)
 {
-  has_begun = 1;
+  has_begun = true;
   for (struct process *p = node.processes; p != nullptr; p = p->next)
     if (p->is_root && !p->has_ended)
       terminate_command(p);
@@ -43,9 +43,9 @@ void shutdown_begin(void)
 static void terminate_orphans(int command)
 {
   for (struct process *p = node.processes; p != nullptr; p = p->next) {
-    const int is_orphan = !p->has_ended && (p->parent == nullptr || p->parent->has_ended);
+    const bool is_orphan = !p->has_ended && (p->parent == nullptr || p->parent->has_ended);
     if (is_orphan && !p->is_root && p->command == command) {
-      p->is_root = 1;
+      p->is_root = true;
       terminate(p);
     }
   }
@@ -67,7 +67,7 @@ int shutdown_take_exit(void)
   if (!has_begun)
     return 0;
   exits_report(node.root->status, TURN_STAYS_DOWN);
-  node.root->is_root = 0;
+  node.root->is_root = false;
   terminate_orphans(node.root->command);
   struct process *next = next_root();
   if (next != nullptr) {

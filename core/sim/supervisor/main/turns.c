@@ -51,7 +51,7 @@ static int read_turn(int from, struct bytes *turn)
 }
 
 /* Moves the whole lines of a stream to the answer. Returns 0, or -1 on out of memory. */
-static int move_lines(struct bytes *to, struct bytes *stream, int is_last)
+static int move_lines(struct bytes *to, struct bytes *stream, bool is_last)
 {
   if (stream->length == 0)
     return 0;
@@ -71,7 +71,7 @@ static size_t lost_writes; /* for the next answer */
 static void answer(int to, int64_t wake, int status)
 {
   static struct bytes all;
-  const int is_last = status != TURN_RUNS;
+  const bool is_last = status != TURN_RUNS;
   struct turn_answer head = {
     .wake_ns = wake, .status = status, .lost_writes = (int64_t)lost_writes};
   lost_writes = 0;
@@ -143,12 +143,12 @@ static void start(const struct turn_head *head, char **words)
   if (head->todo == TURN_START) {
     tree_reset();
     notes_reset();
-    net_reset(1);
+    net_reset(true);
     shared_memory_reset();
     server_reset();
     core_file_forget_crash();
   }
-  node.has_read_input = 0;
+  node.has_read_input = false;
   node.input.length = node.segments.length = node.output[0].length = node.output[1].length = 0;
   node.stops = 0;
   memset(node.calls, 0, sizeof node.calls);
@@ -209,14 +209,14 @@ static void take_turn(struct slice turn, int to, char **words, const char *profi
   const int loses_power = head.todo == TURN_POWER_OFF || head.todo == TURN_ZERO_TAIL;
   if (head.todo == TURN_KILL || loses_power ||
       (head.todo == TURN_RUN && node.root == nullptr && !node.is_server)) {
-    const int is_cut_short = head.todo == TURN_KILL && node.root != nullptr && !threads_are_done();
+    const bool is_cut_short = head.todo == TURN_KILL && node.root != nullptr && !threads_are_done();
     write_profile(profile);
     threads_kill_all();
     if (is_cut_short) /* only after a kill: a program that exits restarts too soon for eviction */
       drive_evict_all();
     if (loses_power) {
       lost_writes = drive_lose_power(head.seed, head.todo == TURN_ZERO_TAIL);
-      net_reset(0);
+      net_reset(false);
       shared_memory_reset();
     }
     answer(to, NEVER, TURN_RUNS);

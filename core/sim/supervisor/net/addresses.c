@@ -20,7 +20,7 @@ int addresses_read(const struct thread *t, struct region from, struct address *a
   return given.sin_family == AF_INET ? 0 : -EAFNOSUPPORT;
 }
 
-int addresses_is_unspecified(const struct thread *t, struct region from)
+bool addresses_is_unspecified(const struct thread *t, struct region from)
 {
   sa_family_t family;
   return region_read(t, from, &family, sizeof family, sizeof family) > 0 && family == AF_UNSPEC;

@@ -16,7 +16,7 @@ struct address {
 int addresses_read(const struct thread *t, struct region from, struct address *a);
 
 /* Returns whether an address has AF_UNSPEC, with which connect ends a connection. */
-int addresses_is_unspecified(const struct thread *t, struct region from);
+bool addresses_is_unspecified(const struct thread *t, struct region from);
 
 struct sockaddr_in addresses_encode(struct address a);
 

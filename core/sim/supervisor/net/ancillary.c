@@ -55,7 +55,7 @@ static int apply_split(const struct control_item *item, size_t *split_bytes)
 
 /* Linux ignores the control messages of other protocols, and those that only Unix sockets can
  * pass. */
-static int is_ignored(const struct control_item *item)
+static bool is_ignored(const struct control_item *item)
 {
   if (item->level == SOL_SOCKET)
     return item->type == SCM_RIGHTS || item->type == SCM_CREDENTIALS || item->type == SO_MARK;

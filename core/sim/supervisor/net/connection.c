@@ -62,7 +62,7 @@ void connection_end(struct sock *s, int error)
 
 void connection_abort(struct sock *s)
 {
-  s->is_closed = 1;
+  s->is_closed = true;
   connection_send_empty(s, SEGMENT_RESET);
   connection_end(s, 0);
 }

@@ -125,7 +125,7 @@ static int make_header(const struct thread *t, const struct transfer *x, struct 
 static int check_size(const struct sock *s, uint32_t to, size_t bytes, size_t split_bytes)
 {
   const int discovery = options_value(s, OPTION_MTU_DISCOVER);
-  const int may_fragment = discovery < IP_PMTUDISC_DO || discovery == IP_PMTUDISC_OMIT;
+  const bool may_fragment = discovery < IP_PMTUDISC_DO || discovery == IP_PMTUDISC_OMIT;
   const size_t room = (size_t)interfaces_mtu_to(to) - HEADER_BYTES;
   if (bytes > MAX_DATAGRAM_BYTES)
     return -EMSGSIZE;
@@ -212,7 +212,7 @@ static long hand_over(const struct thread *t, const struct transfer *x, const st
 
 long datagrams_receive(struct thread *t, const struct transfer *x, struct sock *s, int copy)
 {
-  const int wants_error = x->flags & MSG_ERRQUEUE;
+  const bool wants_error = x->flags & MSG_ERRQUEUE;
   struct segment_queue *q = wants_error ? &s->errors : &s->queue;
   if (wants_error && q->first == nullptr)
     return -EAGAIN;

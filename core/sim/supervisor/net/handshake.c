@@ -42,7 +42,7 @@ static struct sock *made_by(const struct segment *g)
   return nullptr;
 }
 
-static int is_full(const struct sock *listener)
+static bool is_full(const struct sock *listener)
 {
   int count = 0;
   for (int i = 0; i < sock_active.count; i++)
@@ -60,7 +60,7 @@ void handshake_take_syn(const struct segment *g)
   if (s != nullptr || listener == nullptr || is_full(listener))
     return;
   s = sock_add(SOCK_IS_TCP);
-  s->is_passive = 1;
+  s->is_passive = true;
   s->listener = listener;
   s->options = listener->options;
   s->ip = g->dest_ip;

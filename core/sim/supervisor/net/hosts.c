@@ -29,7 +29,7 @@ static uint32_t address_of_node(struct slice name)
   return 0;
 }
 
-void hosts_add(struct slice name, int is_self)
+void hosts_add(struct slice name, bool is_self)
 {
   if (address_of_node(name) == 0 && node_count < MAX_NODES) {
     names[node_count] = node_need(strndup(name.data, name.length));
@@ -80,17 +80,17 @@ const char *hosts_name_of(uint32_t ip)
   return ip > NODES && ip <= NODES + node_count ? names[ip - NODES - 1] : nullptr;
 }
 
-int hosts_is_loopback(uint32_t ip)
+bool hosts_is_loopback(uint32_t ip)
 {
   return ip >> 16 == INADDR_LOOPBACK >> 16;
 }
 
-int hosts_is_own(uint32_t ip)
+bool hosts_is_own(uint32_t ip)
 {
   return ip == own_address || hosts_is_loopback(ip);
 }
 
-int hosts_is_client(uint32_t ip)
+bool hosts_is_client(uint32_t ip)
 {
   return ip >= CLIENTS && ip < CLIENTS + client_count;
 }

@@ -14,7 +14,7 @@
 void hosts_reset(void);
 
 /* Adds the next node, unless it is known. */
-void hosts_add(struct slice name, int is_self);
+void hosts_add(struct slice name, bool is_self);
 
 uint32_t hosts_own_address(void);
 
@@ -24,9 +24,9 @@ uint32_t hosts_address_of(struct slice name);
 /* Returns the name at an address, valid until the next call; NULL if nobody is there. */
 const char *hosts_name_of(uint32_t ip);
 
-int hosts_is_loopback(uint32_t ip); /* in 127.0.0.0/16 */
-int hosts_is_own(uint32_t ip);      /* loopback, or the node's own address */
-int hosts_is_client(uint32_t ip);
+bool hosts_is_loopback(uint32_t ip); /* in 127.0.0.0/16 */
+bool hosts_is_own(uint32_t ip);      /* loopback, or the node's own address */
+bool hosts_is_client(uint32_t ip);
 
 /* Returns the source address that an unbound socket uses to send to `dest`. */
 uint32_t hosts_source_for(uint32_t dest);

@@ -27,7 +27,7 @@ static int take_in_order(struct sock *s, const struct segment *g)
   if (fresh > 0) {
     in->received += fresh;
   } else if (g->kind == SEGMENT_FIN && !in->has_fin) {
-    in->has_fin = 1;
+    in->has_fin = true;
     in->received++;
   }
   return 1;
@@ -45,7 +45,7 @@ static void take_early(struct sock *s)
   }
 }
 
-static void plan_ack(struct sock *s, int is_urgent)
+static void plan_ack(struct sock *s, bool is_urgent)
 {
   const int64_t at = node.clock->now + (is_urgent || hosts_is_own(s->peer_ip) ? 0 : ACK_DELAY);
   if (at < s->ack_at && !hosts_is_client(s->peer_ip))
@@ -55,7 +55,7 @@ static void plan_ack(struct sock *s, int is_urgent)
 void inflow_take(struct sock *s, const struct segment *g)
 {
   const int64_t before = s->in.received;
-  const int is_new = g->kind == SEGMENT_DATA && g->seq + (int64_t)g->data.length > before;
+  const bool is_new = g->kind == SEGMENT_DATA && g->seq + (int64_t)g->data.length > before;
   if (is_new && s->is_closed) {
     connection_abort(s);
     return;
@@ -70,7 +70,7 @@ void inflow_take(struct sock *s, const struct segment *g)
 
 /* Returns whether to hold bytes back because there are fewer than SO_RCVLOWAT. The pair is a Unix
  * socket, so a single byte would make it readable. */
-static int is_below_low_water(const struct sock *s)
+static bool is_below_low_water(const struct sock *s)
 {
   int in_pair = 0;
   return s->in.bytes.length < (size_t)options_value(s, OPTION_LOW_WATER) && !s->has_reader &&
@@ -86,19 +86,19 @@ void inflow_deliver(struct sock *s)
     pair_fill(s);
   if (s->state == SOCK_OPEN &&
       connection_limit(s) - in->told_limit >= options_window(s, OPTION_RECEIVE_BUFFER) / 2)
-    plan_ack(s, 1);
+    plan_ack(s, true);
   if (in->bytes.length > 0)
     return;
   if (s->state == SOCK_DEAD) {
     pair_close(s);
   } else if (in->has_fin && !in->is_fin_told) {
     (void)shutdown(s->ours, s->is_write_shut ? SHUT_RDWR : SHUT_WR);
-    in->is_fin_told = 1;
+    in->is_fin_told = true;
     pair_note_change(s);
   }
 }
 
-int inflow_expects_more(const struct sock *s)
+bool inflow_expects_more(const struct sock *s)
 {
   return s->state == SOCK_OPEN && !s->in.has_fin && !s->is_read_shut;
 }

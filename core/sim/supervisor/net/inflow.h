@@ -12,7 +12,7 @@ void inflow_take(struct sock *s, const struct segment *g);
 void inflow_deliver(struct sock *s);
 
 /* Returns whether more bytes may arrive for the program. */
-int inflow_expects_more(const struct sock *s);
+bool inflow_expects_more(const struct sock *s);
 
 /* Returns the bytes that the program could read now. */
 int inflow_unread(const struct sock *s, int copy);

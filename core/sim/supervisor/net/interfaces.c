@@ -112,9 +112,9 @@ int interfaces_answer(struct sock *s, struct slice request)
   if (request.length <= sizeof head)
     return -EINVAL;
   memcpy(&head, request.data, sizeof head);
-  const int is_links = head.nlmsg_type == RTM_GETLINK;
+  const bool is_links = head.nlmsg_type == RTM_GETLINK;
   const int family = (unsigned char)request.data[sizeof head];
-  const int is_addresses = head.nlmsg_type == RTM_GETADDR;
+  const bool is_addresses = head.nlmsg_type == RTM_GETADDR;
   if ((!is_links && !is_addresses && head.nlmsg_type != RTM_GETROUTE) ||
       !(head.nlmsg_flags & NLM_F_DUMP))
     return notes_refuse(EOPNOTSUPP, "sent a request of type %d to netlink", head.nlmsg_type);

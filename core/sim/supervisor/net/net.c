@@ -20,7 +20,7 @@ static void list_sockets(int fd, int protocol)
   status_write_rows(fd, protocol == IPPROTO_TCP ? SOCK_IS_TCP : SOCK_IS_UDP);
 }
 
-void net_reset(int is_new_run)
+void net_reset(bool is_new_run)
 {
   proc_on_sockets(list_sockets);
   sock_reset(is_new_run);

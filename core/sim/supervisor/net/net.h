@@ -19,7 +19,7 @@
 #include "sim/supervisor/tracee/node.h"
 
 /* Forgets all sockets without notifying their peers, as a power failure does. */
-void net_reset(int is_new_run);
+void net_reset(bool is_new_run);
 
 /* Takes a message of the simulator. Returns whether it is a segment. */
 int net_take(struct slice line);

@@ -23,7 +23,7 @@
 
 enum { NAME_BYTES = 16 }; /* of an interface, or of a congestion control */
 
-static int has_level(const struct sock *s, int level)
+static bool has_level(const struct sock *s, int level)
 {
   if (level == SOL_SOCKET || s->type == SOCK_IS_NETLINK)
     return level == SOL_SOCKET;

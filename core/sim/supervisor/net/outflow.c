@@ -83,7 +83,7 @@ static void send_unsent(struct sock *s, int64_t last)
   }
   if (o->has_ended && !o->is_fin_sent && o->sent == end_of(o)) {
     connection_send(s, SEGMENT_FIN, o->sent, SLICE(""));
-    o->is_fin_sent = 1;
+    o->is_fin_sent = true;
   }
 }
 
@@ -92,7 +92,7 @@ static int64_t last_allowed(const struct outflow *o)
   return end_of(o) < o->limit ? end_of(o) : o->limit;
 }
 
-int outflow_has_unsent(const struct sock *s)
+bool outflow_has_unsent(const struct sock *s)
 {
   const struct outflow *o = &s->out;
   return o->sent < (hosts_is_client(s->peer_ip) ? end_of(o) : last_allowed(o));
@@ -141,7 +141,7 @@ void outflow_retry(struct sock *s)
   o->retransmissions++;
   o->timed_place = 0;
   o->sent = o->acked;
-  o->is_fin_sent = 0;
+  o->is_fin_sent = false;
   if (o->bytes.length > 0 && o->acked >= o->limit)
     connection_send_empty(s, SEGMENT_PROBE); /* news of more room may have been lost */
   else

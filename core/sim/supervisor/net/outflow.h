@@ -31,6 +31,6 @@ void outflow_back_off(struct sock *s);
 void outflow_retry(struct sock *s);
 
 /* Returns whether outflow_transmit would send bytes. */
-int outflow_has_unsent(const struct sock *s);
+bool outflow_has_unsent(const struct sock *s);
 
 #endif

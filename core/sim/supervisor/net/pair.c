@@ -41,7 +41,7 @@ static void set_buffer(int end, int window)
  * pair_set_readable writes. */
 void pair_resize(const struct sock *s, int copy)
 {
-  const int is_connection = s->peer_ip != 0 && s->type == SOCK_IS_TCP;
+  const bool is_connection = s->peer_ip != 0 && s->type == SOCK_IS_TCP;
   set_buffer(copy, is_connection ? options_window(s, OPTION_SEND_BUFFER) : OPTIONS_MAX_WINDOW);
   set_buffer(s->ours,
              is_connection ? options_window(s, OPTION_RECEIVE_BUFFER) : OPTIONS_MAX_WINDOW);
@@ -96,7 +96,7 @@ int pair_borrow(const struct sock *s)
 
 void pair_note_change(const struct sock *s)
 {
-  node.must_poll = 1;
+  node.must_poll = true;
   if (s->has_reader)
     descriptors_note_change();
 }
@@ -143,7 +143,7 @@ void pair_set_readable(struct sock *s)
   }
   if (send(s->ours, "", 1, MSG_DONTWAIT | MSG_NOSIGNAL) == 1)
     s->pieces++;
-  node.must_poll = 1;
+  node.must_poll = true;
 }
 
 void pair_clear_readable(struct sock *s, int copy)
@@ -199,7 +199,7 @@ void pair_block_writes(int copy)
 void pair_allow_writes(const struct sock *s)
 {
   (void)recv(s->ours, filler, sizeof filler, MSG_DONTWAIT);
-  node.must_poll = 1;
+  node.must_poll = true;
 }
 
 void pair_look_for_hang_ups(void)

@@ -13,13 +13,13 @@ long pair_open(struct thread *t, struct sock *s, long flags);
 
 /* Attaches an existing pair to a socket, which then owns `ours`. Returns 0, or -1 with errno
  * set. */
-int pair_attach(struct sock *s, int ours, int copy);
+[[nodiscard]] int pair_attach(struct sock *s, int ours, int copy);
 
 /* Gives the pair the sizes that the options ask for. */
 void pair_resize(const struct sock *s, int copy);
 
 /* Returns a new copy of the program's end, which the caller closes; or -1. */
-int pair_borrow(const struct sock *s);
+[[nodiscard]] int pair_borrow(const struct sock *s);
 
 /* Moves s->in.bytes into the pair, as far as there is room. */
 void pair_fill(struct sock *s);

@@ -15,7 +15,7 @@ void ports_reset(void)
   assigned = 0;
 }
 
-static int has_port(const struct sock *s, enum sock_type type, uint32_t ip, int64_t port)
+static bool has_port(const struct sock *s, enum sock_type type, uint32_t ip, int64_t port)
 {
   return s->port == port && s->type == type && s->state != SOCK_DEAD &&
          (s->ip == 0 || ip == 0 || s->ip == ip);
@@ -26,16 +26,16 @@ static int both_have(const struct sock *a, const struct sock *b, enum option opt
   return options_value(a, option) && options_value(b, option);
 }
 
-int ports_is_taken(const struct sock *s, uint32_t ip, int port)
+bool ports_is_taken(const struct sock *s, uint32_t ip, int port)
 {
   for (int i = 0; i < sock_active.count; i++) {
     const struct sock *other = sock_active.items[i];
     if (other != s && has_port(other, s->type, ip, port) &&
         !both_have(s, other, OPTION_REUSE_PORT) &&
         !(both_have(s, other, OPTION_REUSE_ADDRESS) && other->state != SOCK_LISTENING))
-      return 1;
+      return true;
   }
-  return 0;
+  return false;
 }
 
 int ports_assign(struct sock *s)

@@ -8,7 +8,7 @@
 void ports_reset(void);
 
 /* Returns whether another socket prevents `s` from binding to an address. */
-int ports_is_taken(const struct sock *s, uint32_t ip, int port);
+bool ports_is_taken(const struct sock *s, uint32_t ip, int port);
 
 /* Gives a socket a free port, unless it has one. Returns 0, or -errno. */
 int ports_assign(struct sock *s);

@@ -8,9 +8,9 @@
 
 enum { FIRST_REPLIES = 4 };
 
-static int is_on;
+static bool is_on;
 
-static int is_exposed(const struct sock *s)
+static bool is_exposed(const struct sock *s)
 {
   return s->type == SOCK_IS_TCP && s->state == SOCK_OPEN && !hosts_is_own(s->peer_ip);
 }
@@ -20,12 +20,12 @@ static void strike(struct sock *s)
   connection_send_empty(s, SEGMENT_RESET);
   connection_end(s, ECONNRESET);
   notes_add(TURN_NOTE_RESET, "");
-  node.must_poll = 1;
+  node.must_poll = true;
 }
 
 void resets_begin(void)
 {
-  is_on = 1;
+  is_on = true;
   for (int i = 0; i < sock_active.count; i++) {
     struct sock *s = sock_active.items[i];
     s->is_doomed = is_exposed(s) && !s->is_closed;
@@ -42,7 +42,7 @@ void resets_apply_to_idle(void)
 
 void resets_end(void)
 {
-  is_on = 0;
+  is_on = false;
 }
 
 int resets_take_reply(struct sock *s)

@@ -170,7 +170,7 @@ static void read_body(struct json_reader *r, struct segment *g)
 {
   for (struct slice key, text; json_next_key(r, &key) == 1;) {
     const struct field *f = find_field(key);
-    const int is_type = slice_equal(key, SLICE("type")), is_data = slice_equal(key, SLICE("data"));
+    const bool is_type = slice_equal(key, SLICE("type")), is_data = slice_equal(key, SLICE("data"));
     struct number n;
     if (f != nullptr && json_peek(r) == JSON_NUMBER) {
       if (json_read_number(r, &n) == 0 && !n.is_double)

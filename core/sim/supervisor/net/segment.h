@@ -70,6 +70,6 @@ void segment_begin_message(const char *dest, const char *type);
 struct slice segment_unescape(struct slice text);
 
 /* Reads a message. Its data is valid until the next call. Returns 0, or -1 if it is no segment. */
-int segment_read(struct slice line, struct segment *g);
+[[nodiscard]] int segment_read(struct slice line, struct segment *g);
 
 #endif

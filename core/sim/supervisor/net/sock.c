@@ -35,7 +35,7 @@ static void release(struct sock *s)
   free(s);
 }
 
-void sock_reset(int is_new_run)
+void sock_reset(bool is_new_run)
 {
   while (sock_active.count > 0)
     release(sock_active.items[--sock_active.count]);
@@ -85,7 +85,7 @@ static int note_holder(int fd, void *process)
   struct sock *s =
     stat(path, &file) == 0 && S_ISSOCK(file.st_mode) ? sock_with_inode(file.st_ino) : nullptr;
   if (s != nullptr)
-    s->is_held = 1;
+    s->is_held = true;
   return 0;
 }
 
@@ -95,7 +95,7 @@ static void free_unheld(void)
 {
   int kept = 0;
   for (int i = 0; i < retired.count; i++)
-    retired.items[i]->is_held = 0;
+    retired.items[i]->is_held = false;
   for (struct process *p = node.processes; p != nullptr; p = p->next)
     if (!p->has_ended)
       (void)tracee_visit_fds(p, note_holder, p);

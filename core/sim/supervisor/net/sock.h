@@ -26,15 +26,15 @@ struct sock_options {
   int values[SOCK_OPTIONS];
   struct linger linger;
   struct timeval receive_timeout, send_timeout;
-  int is_reno; /* the name of its congestion control, which has no effect */
+  bool is_reno; /* the name of its congestion control, which has no effect */
 };
 
 /* The stream that a connection sends. */
 struct outflow {
   struct bytes bytes;         /* from `acked` on */
   int64_t acked, sent, limit; /* offsets in the stream */
-  int has_ended;              /* no more bytes will follow those in `bytes` */
-  int is_fin_sent, is_fin_acked;
+  bool has_ended;             /* no more bytes will follow those in `bytes` */
+  bool is_fin_sent, is_fin_acked;
   /* The offset whose ack is being timed, or 0 for none, and when it was sent. */
   int64_t timed_place, timed_at;
   int64_t round_trip, deviation; /* smoothed; 0 before the first */
@@ -47,7 +47,7 @@ struct inflow {
   struct bytes bytes; /* in order, and not yet in the pair */
   int64_t received;   /* see `ack` of struct segment */
   int64_t told_limit; /* the `limit` in the last segment that we sent */
-  int has_fin, is_fin_told;
+  bool has_fin, is_fin_told;
 };
 
 struct sock {
@@ -63,17 +63,17 @@ struct sock {
   int bound_port;
 
   /* Its pair: see pair.h. */
-  int ours;          /* -1 before accept, and when the pair is closed */
-  ino_t inode;       /* of the program's end; 0 before accept */
-  int user, user_fd; /* the process and descriptor of the program's last call */
-  int pieces;        /* writes to our end since we last emptied the program's */
-  int has_reader;    /* a thread waits for more bytes than poll can tell */
-  int has_unread;    /* our end may have bytes, or the end of the stream */
-  uint32_t hang_up;  /* EPOLLHUP and EPOLLERR, once our end has them */
-  int is_closed;     /* by the program */
-  int is_held;       /* only during sock_sweep */
-  int is_write_shut; /* by shutdown */
-  int is_read_shut;  /* by shutdown */
+  int ours;           /* -1 before accept, and when the pair is closed */
+  ino_t inode;        /* of the program's end; 0 before accept */
+  int user, user_fd;  /* the process and descriptor of the program's last call */
+  int pieces;         /* writes to our end since we last emptied the program's */
+  bool has_reader;    /* a thread waits for more bytes than poll can tell */
+  bool has_unread;    /* our end may have bytes, or the end of the stream */
+  uint32_t hang_up;   /* EPOLLHUP and EPOLLERR, once our end has them */
+  bool is_closed;     /* by the program */
+  bool is_held;       /* only during sock_sweep */
+  bool is_write_shut; /* by shutdown */
+  bool is_read_shut;  /* by shutdown */
   /* The error for another connect; 0 until the first connect has reported its result. */
   int reconnect_error;
 
@@ -89,7 +89,7 @@ struct sock {
   int64_t ticket;        /* its order in the accept queue; 0 while it is half open or deferred */
 
   int64_t peer_id;
-  int is_passive; /* the peer has opened the connection */
+  bool is_passive; /* the peer has opened the connection */
   struct outflow out;
   struct inflow in;
   int retries;      /* since the peer was last heard */
@@ -99,7 +99,7 @@ struct sock {
   int64_t deferred_until; /* see TCP_DEFER_ACCEPT */
 
   /* See resets.h. */
-  int is_doomed;        /* it was open when the resets began */
+  bool is_doomed;       /* it was open when the resets began */
   int replies_to_reset; /* counts down to the reply that is lost; 0 if not drawn yet */
 };
 
@@ -111,7 +111,7 @@ struct sock_list {
 extern struct sock_list sock_active;
 
 /* Frees all sockets. Ids start again from 1 only in a new run. */
-void sock_reset(int is_new_run);
+void sock_reset(bool is_new_run);
 
 struct sock *sock_add(enum sock_type type);
 

@@ -142,7 +142,7 @@ int socket_calls_count(const struct sock *s, int copy, unsigned request)
 }
 
 /* sendfile and splice move bytes through the pair itself, so it must carry a connection. */
-long socket_calls_prepare_copy(struct thread *t, struct sock *s, int copy, int is_target)
+long socket_calls_prepare_copy(struct thread *t, struct sock *s, int copy, bool is_target)
 {
   if (s->type != SOCK_IS_TCP)
     return notes_refuse(EINVAL, "called sendfile or splice on a UDP socket");

@@ -26,6 +26,6 @@ long socket_calls_send(struct thread *t, const struct transfer *x, const struct 
 int socket_calls_count(const struct sock *s, int copy, unsigned request);
 
 /* Prepares sendfile or splice to or from a socket. Returns 0, or the result of the call. */
-long socket_calls_prepare_copy(struct thread *t, struct sock *s, int copy, int is_target);
+long socket_calls_prepare_copy(struct thread *t, struct sock *s, int copy, bool is_target);
 
 #endif

@@ -16,8 +16,8 @@
 
 void tcp_keep_alive(struct sock *s)
 {
-  const int is_on = s->state == SOCK_OPEN && options_value(s, OPTION_KEEP_ALIVE) &&
-                    !hosts_is_client(s->peer_ip) && !hosts_is_own(s->peer_ip);
+  const bool is_on = s->state == SOCK_OPEN && options_value(s, OPTION_KEEP_ALIVE) &&
+                     !hosts_is_client(s->peer_ip) && !hosts_is_own(s->peer_ip);
   s->probe_at = is_on ? s->heard_at + options_value(s, OPTION_KEEP_IDLE_S) * SECOND : NEVER;
 }
 
@@ -87,11 +87,11 @@ void tcp_take(const struct segment *g)
 
 static void close_connection(struct sock *s)
 {
-  const int has_unread = s->hang_up & EPOLLERR || s->in.bytes.length > 0;
-  const int is_abrupt = s->options.linger.l_onoff && s->options.linger.l_linger == 0;
+  const bool has_unread = s->hang_up & EPOLLERR || s->in.bytes.length > 0;
+  const bool is_abrupt = s->options.linger.l_onoff && s->options.linger.l_linger == 0;
   /* The pair also hangs up when both directions have ended. */
-  const int is_finished = s->is_write_shut && (s->in.is_fin_told || s->is_read_shut);
-  s->has_unread = 1;
+  const bool is_finished = s->is_write_shut && (s->in.is_fin_told || s->is_read_shut);
+  s->has_unread = true;
   outflow_collect(s, 1);
   if (!is_finished && (has_unread || is_abrupt)) {
     s->out.has_ended = s->out.is_fin_sent;
@@ -99,13 +99,13 @@ static void close_connection(struct sock *s)
     connection_abort(s);
     return;
   }
-  s->out.has_ended = 1;
+  s->out.has_ended = true;
   pair_close(s);
 }
 
 static void take_hang_up(struct sock *s)
 {
-  s->is_closed = 1;
+  s->is_closed = true;
   if (s->state == SOCK_OPEN)
     close_connection(s);
   else if (s->state == SOCK_LISTENING)

@@ -135,7 +135,7 @@ long tcp_calls_shutdown(struct sock *s, int copy, int how)
     s->in.bytes.length = 0;
   if (s->is_write_shut) {
     outflow_collect(s, 1);
-    s->out.has_ended = 1;
+    s->out.has_ended = true;
   }
   /* The pair stays open for writing as long as it can, or pair_close could not give it an error. */
   if (s->is_read_shut || s->in.is_fin_told)
@@ -169,7 +169,7 @@ static long read_with_options(struct thread *t, const struct transfer *x,
 {
   const size_t unread = (size_t)inflow_unread(s, d->copy);
   long result = 0;
-  s->has_reader = 1;
+  s->has_reader = true;
   inflow_deliver(s);
   if (t->moved == 0 && unread < threshold(x, s) && inflow_expects_more(s))
     result = streams_await_input(t, d->copy, x->flags);
@@ -180,7 +180,7 @@ static long read_with_options(struct thread *t, const struct transfer *x,
       x->flags & MSG_TRUNC ? discard(x, d->copy) : transfer_complete(t, x, streams_read(t, x, d));
   if (result == CALL_PARK)
     return result;
-  s->has_reader = 0;
+  s->has_reader = false;
   inflow_apply_low_water(s, d->copy);
   if (result >= 0 && ancillary_report_stream(t, x, s, inflow_unread(s, d->copy)) != 0)
     return -EFAULT;
@@ -240,7 +240,7 @@ long tcp_calls_write(struct thread *t, const struct transfer *x, const struct de
     return tcp_calls_fail_write(t, s, d->copy, x->flags);
   if (s->has_unread || t->moved > 0 ||
       out->length + total > (size_t)options_window(s, OPTION_SEND_BUFFER)) {
-    s->has_unread = 1;
+    s->has_unread = true;
     return write_to_pair(t, x, d);
   }
   t->spins = 0;

@@ -60,7 +60,7 @@ int decode_vector_flags(const struct thread *t, const long args[6], struct trans
 
 int decode_sendto(const struct thread *t, const long args[6], struct transfer *x)
 {
-  x->needs_socket = 1;
+  x->needs_socket = true;
   x->flags = (int)args[3];
   x->address = (struct region){.at = args[4], .size = args[4] != 0 ? (int)args[5] : 0};
   return decode_plain(t, args, x);
@@ -68,7 +68,7 @@ int decode_sendto(const struct thread *t, const long args[6], struct transfer *x
 
 int decode_recvfrom(const struct thread *t, const long args[6], struct transfer *x)
 {
-  x->needs_socket = 1;
+  x->needs_socket = true;
   x->flags = (int)args[3];
   x->address = (struct region){.at = args[4], .size_at = args[5]};
   return decode_plain(t, args, x);
@@ -84,7 +84,7 @@ int decode_message(const struct thread *t, const long args[6], struct transfer *
     return -EMSGSIZE;
   if (m.msg_controllen > INT_MAX)
     return -ENOBUFS;
-  x->needs_socket = 1;
+  x->needs_socket = true;
   x->flags = (int)args[2];
   x->address = (struct region){(long)m.msg_name, m.msg_name != nullptr ? (int)m.msg_namelen : 0,
                                at + (long)offsetof(struct msghdr, msg_namelen)};

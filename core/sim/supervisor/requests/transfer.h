@@ -12,11 +12,11 @@ enum { TRANSFER_AT_POSITION = -1 };
 struct transfer {
   int fd;
   struct buffers buffers;
-  off_t offset;     /* in a file, or TRANSFER_AT_POSITION */
-  int file_flags;   /* such as RWF_DSYNC */
-  int has_shortcut; /* see scheduler/shortcuts.h */
+  off_t offset;      /* in a file, or TRANSFER_AT_POSITION */
+  int file_flags;    /* such as RWF_DSYNC */
+  bool has_shortcut; /* see scheduler/shortcuts.h */
 
-  int needs_socket;
+  bool needs_socket;
   int flags;                      /* such as MSG_PEEK */
   struct region address, control; /* the peer's address, and the control messages */
   long flags_at;                  /* where to store the flags of a received message, or 0 */

@@ -50,7 +50,7 @@ void descriptors_await_change(struct thread *t)
 void descriptors_note_change(void)
 {
   node.resumes++;
-  node.must_poll = 1;
+  node.must_poll = true;
 }
 
 int descriptors_unblock(int copy)

@@ -20,7 +20,7 @@ struct descriptor {
 struct descriptor descriptors_find(struct thread *t, int fd, int events);
 
 /* Adds a copy of the thread's descriptor to those that it waits for. Returns the copy, or -1. */
-int descriptors_watch(struct thread *t, int fd, int events);
+[[nodiscard]] int descriptors_watch(struct thread *t, int fd, int events);
 
 /* Returns the thread's watched copies, in the order in which they were added. */
 struct pollfd *descriptors_watched(const struct thread *t);

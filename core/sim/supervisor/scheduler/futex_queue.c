@@ -31,7 +31,7 @@ static uint64_t key_of(const struct process *p, struct futex_wait *f)
     struct search s = {f->address, 0};
     (void)tracee_visit_mappings(p, find_key, &s);
     f->key = s.key;
-    f->has_key = 1;
+    f->has_key = true;
   }
   return f->key;
 }
@@ -48,16 +48,16 @@ static int waits_at(struct thread *t, const struct process *p, struct futex_wait
 
 /* --- queues ------------------------------------------------------------- */
 
-void futex_join(struct thread *t, long address, uint32_t bits, int is_shared)
+void futex_join(struct thread *t, long address, uint32_t bits, bool is_shared)
 {
   static uint64_t tickets;
-  t->futex = (struct futex_wait){address, bits, tickets++, is_shared, 0, 0};
+  t->futex = (struct futex_wait){address, bits, tickets++, is_shared, false, 0};
 }
 
 void futex_release(struct thread *t)
 {
   t->futex.address = 0;
-  t->is_parked = 0;
+  t->is_parked = false;
 }
 
 static struct thread *first_at(const struct process *p, struct futex_wait *f)
@@ -71,13 +71,13 @@ static struct thread *first_at(const struct process *p, struct futex_wait *f)
   return first;
 }
 
-struct thread *futex_first(const struct process *p, long address, uint32_t bits, int is_shared)
+struct thread *futex_first(const struct process *p, long address, uint32_t bits, bool is_shared)
 {
   return first_at(p,
                   &(struct futex_wait){.address = address, .bits = bits, .is_shared = is_shared});
 }
 
-long futex_wake(const struct process *p, long address, long max, uint32_t bits, int is_shared)
+long futex_wake(const struct process *p, long address, long max, uint32_t bits, bool is_shared)
 {
   struct futex_wait f = {.address = address, .bits = bits, .is_shared = is_shared};
   long count = 0;
@@ -88,7 +88,7 @@ long futex_wake(const struct process *p, long address, long max, uint32_t bits, 
 
 /* --- futexes with an owner ---------------------------------------------- */
 
-int futex_hand_over(const struct thread *t, long address, uint32_t flags, int is_shared)
+int futex_hand_over(const struct thread *t, long address, uint32_t flags, bool is_shared)
 {
   struct thread *next = futex_first(t->process, address, FUTEX_BITSET_MATCH_ANY, is_shared);
   const uint32_t value = flags | (next != nullptr ? (uint32_t)next->id | FUTEX_WAITERS : 0);
@@ -106,12 +106,12 @@ static void abandon(const struct thread *t, long entry, long offset)
       (value & FUTEX_TID_MASK) != (uint32_t)t->id)
     return;
   if (entry & 1) {
-    (void)futex_hand_over(t, address, FUTEX_OWNER_DIED, 1);
+    (void)futex_hand_over(t, address, FUTEX_OWNER_DIED, true);
     return;
   }
   value = (value & FUTEX_WAITERS) | FUTEX_OWNER_DIED;
   (void)tracee_poke(t, address, &value, sizeof value);
-  (void)futex_wake(t->process, address, 1, FUTEX_BITSET_MATCH_ANY, 1);
+  (void)futex_wake(t->process, address, 1, FUTEX_BITSET_MATCH_ANY, true);
 }
 
 void futex_abandon(const struct thread *t)

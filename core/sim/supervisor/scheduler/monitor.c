@@ -10,14 +10,14 @@
 
 enum { SHORT_SLEEPS = 2 };
 
-int monitor_is_short_sleep(const struct thread *t, int64_t ns)
+bool monitor_is_short_sleep(const struct thread *t, int64_t ns)
 {
   return t->number == SYS_nanosleep && ns == PROCESSOR_SLEEP_NS && t->id != t->process->id;
 }
 
 int64_t monitor_count_sleep(struct thread *t)
 {
-  t->is_monitor = 1;
+  t->is_monitor = true;
   t->short_sleeps = t->short_sleeps < SHORT_SLEEPS ? t->short_sleeps + 1 : 0;
   return t->short_sleeps == 0 ? LONG_SLEEP : 0;
 }

@@ -14,7 +14,7 @@
 
 /* Returns whether a thread's new call, a sleep of `ns`, is a short sleep of Go's monitor. Go calls
  * nanosleep, while C libraries use another call. */
-int monitor_is_short_sleep(const struct thread *t, int64_t ns);
+bool monitor_is_short_sleep(const struct thread *t, int64_t ns);
 
 /* Counts a short sleep, and marks the thread as a monitor. Returns the time to add to the sleep. */
 int64_t monitor_count_sleep(struct thread *t);

@@ -18,7 +18,7 @@ enum {
 };
 
 static int64_t measured_since, measured_use;
-static int may_switch;
+static bool may_switch;
 static long busy_calls;  /* since the node last rested */
 static long quiet_calls; /* in a row */
 
@@ -27,7 +27,7 @@ void schedule_reset(uint64_t seed)
   rng_init(&node.choices, seed, "schedule");
   rng_init(&node.entropy, seed, "entropy");
   node.stalls = 0;
-  may_switch = 0;
+  may_switch = false;
   busy_calls = quiet_calls = 0;
   measured_since = measured_use = 0;
 }
@@ -75,7 +75,7 @@ void schedule_end_stalls(void)
     struct thread *t = node.threads[i];
     if (t->is_awaiting_input)
       t->stalled_until = node.clock->now + draw_delay(8);
-    t->is_awaiting_input = 0;
+    t->is_awaiting_input = false;
   }
 }
 
@@ -128,7 +128,7 @@ void schedule_charge(struct thread *t, enum call_kind kind)
     quiet_calls = 0;
   busy_calls++;
   node.clock->now += cost_of_call();
-  may_switch = 1;
+  may_switch = true;
   if (one_in(kind == CALL_EFFECT ? node.stalls : node.stalls * RUNTIME_STALLS))
     stall(t);
 }
@@ -161,7 +161,7 @@ static void poll_descriptors(void)
   }
   descriptors_wake();
   signals_look_for_io();
-  node.must_poll = 0;
+  node.must_poll = false;
 }
 
 static int64_t ready_at(const struct thread *t)
@@ -171,14 +171,14 @@ static int64_t ready_at(const struct thread *t)
   return t->is_parked && t->deadline > t->stalled_until ? t->deadline : t->stalled_until;
 }
 
-static int is_ready(const struct thread *t)
+static bool is_ready(const struct thread *t)
 {
   return ready_at(t) <= node.clock->now;
 }
 
 /* Picks a ready thread at random, or returns NULL. Go's monitor is picked only if no other thread
  * is ready, unless `is_switch` says that the current thread is being preempted. */
-static struct thread *draw_ready(int is_switch)
+static struct thread *draw_ready(bool is_switch)
 {
   struct thread *chosen = nullptr, *monitor = nullptr;
   uint64_t count = 0;
@@ -194,8 +194,8 @@ static struct thread *draw_ready(int is_switch)
 
 struct thread *schedule_choose(void)
 {
-  const int has_chance = may_switch, can_go_on = node.current != nullptr && is_ready(node.current);
-  may_switch = 0;
+  const bool has_chance = may_switch, can_go_on = node.current != nullptr && is_ready(node.current);
+  may_switch = false;
   if (can_go_on && !(has_chance && one_in(SWITCHES)))
     return node.current;
   struct thread *t = node.must_poll ? nullptr : draw_ready(can_go_on);
@@ -205,11 +205,11 @@ struct thread *schedule_choose(void)
   return draw_ready(can_go_on);
 }
 
-int schedule_is_alone(const struct thread *t)
+bool schedule_is_alone(const struct thread *t)
 {
   for (int i = 0; i < node.thread_count; i++)
     if (node.threads[i] != t && is_ready(node.threads[i]))
-      return 0;
+      return false;
   return !node.must_poll;
 }
 

@@ -28,7 +28,7 @@ void schedule_end_stalls(void);
 struct thread *schedule_choose(void);
 
 /* Returns whether no other thread can run now. */
-int schedule_is_alone(const struct thread *t);
+bool schedule_is_alone(const struct thread *t);
 
 /* Returns the earliest time at which a thread must run, or `latest` if that is earlier. */
 int64_t schedule_first_ready_at(int64_t latest);

@@ -37,13 +37,13 @@ struct signal_sets signals_of(const struct thread *t)
     .ignored = tracee_number(status, "\nSigIgn:", 16) | (HARMLESS & ~caught)};
 }
 
-static int has_default_effect(const struct thread *t, int number)
+static bool has_default_effect(const struct thread *t, int number)
 {
   const struct signal_sets s = signals_of(t);
   return !((s.caught | s.ignored) & SIGNAL_BIT(number));
 }
 
-int signals_is_fatal(const struct thread *t, int number)
+bool signals_is_fatal(const struct thread *t, int number)
 {
   return !(SIGNAL_BIT(number) & (HARMLESS | STOPPING)) && has_default_effect(t, number);
 }
@@ -71,8 +71,8 @@ static struct thread *choose(const struct process *p, int number)
 
 static void wake(struct thread *t)
 {
-  t->is_signalled = 1;
-  t->is_parked = 0;
+  t->is_signalled = true;
+  t->is_parked = false;
 }
 
 void signals_wake_all(const struct process *p)
@@ -87,7 +87,7 @@ static void wake_parents(const struct process *p)
   for (int i = 0; i < node.thread_count; i++) {
     struct thread *t = node.threads[i];
     if (t->process == p && (t->number == SYS_wait4 || t->number == SYS_waitid))
-      t->is_parked = 0;
+      t->is_parked = false;
   }
 }
 
@@ -102,7 +102,7 @@ void signals_note_child(const struct process *parent)
 }
 
 /* Returns whether a signal is in the given queue. This is much quicker than signals_of. */
-static int has_queued(const struct thread *t, uint32_t queue)
+static bool has_queued(const struct thread *t, uint32_t queue)
 {
   struct __ptrace_peeksiginfo_args first = {.flags = queue, .nr = 1};
   siginfo_t info;

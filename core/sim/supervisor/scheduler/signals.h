@@ -22,7 +22,7 @@ struct signal_sets {
 struct signal_sets signals_of(const struct thread *t);
 
 /* Returns whether the delivery of a signal would end the thread's process. */
-int signals_is_fatal(const struct thread *t, int number);
+bool signals_is_fatal(const struct thread *t, int number);
 
 /* Sends a signal to a thread, or with NULL to the process. `info` is what the handler will get. */
 void signals_send(struct process *p, struct thread *t, const siginfo_t *info);

@@ -164,7 +164,7 @@ static enum spinning take_steps(struct thread *t, long *signal_number, int *stat
     return SPINNING_NOT;
   }
   for (int steps = 0; steps < MAX_LAP_STEPS; steps++) {
-    const int has_stepped = step(t, *signal_number, status);
+    const bool has_stepped = step(t, *signal_number, status);
     *signal_number = 0;
     if (has_stepped)
       continue;
@@ -180,7 +180,7 @@ enum spinning spinning_resume(struct thread *t, long *signal_number, int *status
   stepping.resumes++;
   if (stepping.next < stepping.count && stepping.planned[stepping.next] == stepping.resumes) {
     stepping.next++;
-    t->spin = (struct spin){.is_stepped = 1};
+    t->spin = (struct spin){.is_stepped = true};
   }
   if (t->spin.stalled >= WATCHDOG_BUSY_S * SECOND)
     stepping.given_up = stepping.resumes;

@@ -89,7 +89,7 @@ struct process *threads_add_root(pid_t pid)
   if (node.root == nullptr)
     node.next_id = FIRST_ID + (int)rng_below(&node.entropy, ID_RANGE);
   struct process *p = add_process(pid, nullptr);
-  p->is_root = 1;
+  p->is_root = true;
   if (node.root == nullptr)
     node.root = p;
   (void)add_thread(pid, p);
@@ -108,7 +108,7 @@ static void take_child(struct thread *t, int event)
   early_child = 0;
   node.stops++;
   const long flags = t->number == SYS_clone ? t->args[0] : 0, child_tid = processor_child_tid(t);
-  const int is_thread = (flags & CLONE_THREAD) != 0;
+  const bool is_thread = (flags & CLONE_THREAD) != 0;
   struct thread *child =
     add_thread((pid_t)tid, is_thread ? t->process : add_process((pid_t)tid, t->process));
   if (flags & CLONE_PARENT_SETTID)
@@ -150,7 +150,7 @@ static void leave_memory(struct process *p)
     if (t->process == p && (p->has_ended || t != node.current))
       remove_thread(t);
   }
-  node.must_poll = 1;
+  node.must_poll = true;
 }
 
 /* Notifies the parent and the children of a process that has ended. The children may have asked for
@@ -178,7 +178,7 @@ static void take_note(pid_t tid, int status)
   }
   for (struct process *p = node.processes; p != nullptr; p = p->next)
     if (p->pid == tid && !p->has_ended) {
-      p->has_ended = 1;
+      p->has_ended = true;
       p->status = status;
       (void)close(p->pidfd);
       leave_memory(p);
@@ -202,7 +202,7 @@ static void kill_process(const struct process *p)
   }
 }
 
-int threads_are_done(void)
+bool threads_are_done(void)
 {
   struct pollfd out = {.fd = node.output_fds[0]};
   return node.root->has_ended && (node.is_server || node.thread_count == 0 || poll(&out, 1, 0) > 0);
@@ -285,7 +285,7 @@ static int wait_for_stop(struct thread *t, int *status)
     if (tid == t->tid && t->is_exiting && tid != p->pid) {
       const long address = t->clear_tid;
       remove_thread(t);
-      (void)futex_wake(p, address, 1, FUTEX_BITSET_MATCH_ANY, 0);
+      (void)futex_wake(p, address, 1, FUTEX_BITSET_MATCH_ANY, false);
       break;
     }
     take_note(tid, *status);
@@ -308,7 +308,7 @@ static int run_to_stop(struct thread *t, long signal_number, int *status)
     t->probes = 0;
     if (!t->is_probed || *status >> 8 != SIGSTOP)
       return 0;
-    t->is_probed = 0;
+    t->is_probed = false;
     found = spinning_look(t, status);
   }
   return found == SPINNING_STALLED ? -1 : 0;
@@ -318,7 +318,7 @@ static int run_to_stop(struct thread *t, long signal_number, int *status)
  * arrived, and the signal would interrupt the call. */
 static void drop_probe(struct thread *t)
 {
-  t->has_run = t->is_probed = 0;
+  t->has_run = t->is_probed = false;
   (void)inject_call(t, SYS_getpid, t->args);
   inject_rewind(t);
 }

@@ -23,7 +23,7 @@ void threads_signal(struct process *p, struct thread *t, const siginfo_t *info);
 
 /* Returns whether the node has ended. A server ends when any of its programs ends. Any other node
  * ends when its first process has ended and no other process can write to stdout. */
-int threads_are_done(void);
+bool threads_are_done(void);
 
 /* Kills and reaps all processes. */
 void threads_kill_all(void);

@@ -144,7 +144,7 @@ long processor_child_tid(const struct thread *t)
 /* --- a new program ------------------------------------------------------ */
 
 /* A 32-bit program has a smaller set of registers. */
-int processor_is_supported(const struct thread *t)
+bool processor_is_supported(const struct thread *t)
 {
   struct user_regs_struct r = {};
   return read_set(t, NT_PRSTATUS, &r, sizeof r) == sizeof r;
@@ -300,7 +300,7 @@ int processor_trap_instructions(void)
   return 0;
 }
 
-int processor_can_trap_counter(void)
+bool processor_can_trap_counter(void)
 {
   int mode;
   return prctl(PR_GET_TSC, &mode) == 0;
@@ -364,9 +364,9 @@ int processor_emulate(struct thread *t)
  *   size 0010000 load pair Rs ordered Rt2 Rn Rt */
 enum { IS_LOAD = 1 << 22, IS_PAIR = 1 << 21 };
 
-static int is_exclusive(uint32_t code)
+static bool is_exclusive(uint32_t code)
 {
-  const int is_compare_and_swap = (code & IS_PAIR) != 0 && code >> 31 == 0;
+  const bool is_compare_and_swap = (code & IS_PAIR) != 0 && code >> 31 == 0;
   return (code & 0x3f800000) == 0x08000000 && !is_compare_and_swap;
 }
 
@@ -395,7 +395,7 @@ int processor_emulate_step(const struct thread *t)
     loaded_at = node.resumes;
     return 0;
   }
-  const int has_stored = loaded_at == node.resumes && store(t, &r, code) == 0;
+  const bool has_stored = loaded_at == node.resumes && store(t, &r, code) == 0;
   loaded_at = 0;
   if (has_stored)
     finish(t, &r, code >> 16 & 31, 0);

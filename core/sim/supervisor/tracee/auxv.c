@@ -5,7 +5,7 @@
 
 #include <elf.h>
 
-int auxv_is_real(void)
+bool auxv_is_real(void)
 {
   return processor_traits.hidden_hwcap == 0 && processor_traits.hidden_hwcap2 == 0;
 }

@@ -8,7 +8,7 @@
 enum { AUXV_ENTRIES = 128 };
 
 /* Returns whether a program sees all features that the kernel lists. */
-int auxv_is_real(void);
+bool auxv_is_real(void);
 
 /* Clears the hidden features in an entry. Returns whether the entry has changed. */
 int auxv_hide_features(long entry[2]);

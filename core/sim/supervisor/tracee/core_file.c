@@ -29,7 +29,7 @@ enum { PAGES_AT_ONCE = 512, MAX_SEGMENTS = PN_XNUM - 2 };
 
 struct segment {
   Elf64_Phdr header;
-  int is_sparse; /* only the pages that the process has touched are read */
+  bool is_sparse; /* only the pages that the process has touched are read */
 };
 
 struct writer {
@@ -83,7 +83,7 @@ static int differs_from_file(const struct writer *w, const struct mapping *m)
 
 /* Returns how many bytes of a mapping go into the core file. A debugger reads an unchanged mapping
  * from the real file, so it needs only the file's first page, which has the build id. */
-static uint64_t bytes_to_keep(const struct writer *w, const struct mapping *m, int is_real_file)
+static uint64_t bytes_to_keep(const struct writer *w, const struct mapping *m, bool is_real_file)
 {
   if (m->end - m->start > MAX_MAPPING_BYTES)
     return 0;
@@ -97,7 +97,7 @@ static uint64_t bytes_to_keep(const struct writer *w, const struct mapping *m, i
 static int add_mapping(const struct mapping *m, void *ctx)
 {
   struct writer *w = ctx;
-  const int is_real_file = m->path[0] == '/' && strstr(m->path, " (deleted)") == nullptr;
+  const bool is_real_file = m->path[0] == '/' && strstr(m->path, " (deleted)") == nullptr;
   if (!m->is_readable)
     return 0;
   const struct segment s = {
@@ -123,7 +123,7 @@ static int put(const struct writer *w, const void *bytes, size_t count, uint64_t
   return pwrite(w->fd, bytes, count, (off_t)at) == (ssize_t)count ? 0 : -1;
 }
 
-static int is_zero(const char *page)
+static bool is_zero(const char *page)
 {
   return page[0] == 0 && memcmp(page, page + 1, PAGE - 1) == 0;
 }
@@ -264,14 +264,14 @@ int core_file_write(struct core_file *core, const struct thread *first, const si
 
 static struct core_file crash = {.fd = -1};
 
-int core_file_is_due(int signal_number)
+bool core_file_is_due(int signal_number)
 {
   static const int signals[] = {SIGABRT, SIGBUS, SIGFPE,  SIGILL,  SIGQUIT,
                                 SIGSEGV, SIGSYS, SIGTRAP, SIGXCPU, SIGXFSZ};
   for (size_t i = 0; i < COUNT(signals); i++)
     if (signals[i] == signal_number)
-      return 1;
-  return 0;
+      return true;
+  return false;
 }
 
 void core_file_forget_crash(void)

@@ -16,10 +16,11 @@ struct core_file {
 /* Writes the process of a thread into the empty file core->fd, with that thread first, and sets
  * core->program. `fatal` is the signal that is about to end it, or NULL. Returns 0, or -1 with
  * errno set. */
-int core_file_write(struct core_file *core, const struct thread *first, const siginfo_t *fatal);
+[[nodiscard]] int core_file_write(struct core_file *core, const struct thread *first,
+                                  const siginfo_t *fatal);
 
 /* Returns whether the default effect of a signal includes a core file. */
-int core_file_is_due(int signal_number);
+bool core_file_is_due(int signal_number);
 
 /* Saves the core of a process that is about to crash. The core is kept in memory, and replaces any
  * earlier core. */

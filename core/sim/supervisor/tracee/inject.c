@@ -7,12 +7,12 @@
 #include <sys/ptrace.h>
 #include <sys/wait.h>
 
-static int is_live_thread(pid_t tid)
+static bool is_live_thread(pid_t tid)
 {
   for (int i = 0; i < node.thread_count; i++)
     if (node.threads[i]->tid == tid)
-      return 1;
-  return 0;
+      return true;
+  return false;
 }
 
 /* The kinds of ptrace stop. Each value is the status of waitpid, shifted right by 8 bits. */
@@ -47,14 +47,14 @@ void inject_rewind(struct thread *t)
   processor_repeat_call(t);
   run_to(t, BEFORE_CALL);
   (void)ptrace(PTRACE_SETSIGMASK, t->tid, sizeof blocked, &blocked);
-  t->has_run = 0;
+  t->has_run = false;
 }
 
 long inject_finish_call(struct thread *t)
 {
   run_to(t, END_OF_CALL);
   processor_read_call(t);
-  t->has_run = 1;
+  t->has_run = true;
   return processor_result(t);
 }
 
@@ -63,7 +63,7 @@ long inject_call(struct thread *t, long number, const long args[6])
   inject_rewind(t);
   processor_set_call(t, number, args);
   run_to(t, END_OF_CALL);
-  t->has_run = 1;
+  t->has_run = true;
   return processor_result(t);
 }
 

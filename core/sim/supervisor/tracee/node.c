@@ -46,8 +46,8 @@ enum clock_kind node_clock_kind(int clock)
 
 int64_t node_time(int clock)
 {
-  const int is_wall = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE ||
-                      clock == CLOCK_REALTIME_ALARM || clock == CLOCK_TAI;
+  const bool is_wall = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE ||
+                       clock == CLOCK_REALTIME_ALARM || clock == CLOCK_TAI;
   node.clock->readings++;
   node.clock->wall_readings += is_wall;
   return node.clock->now + (is_wall ? node.clock->wall_offset : UPTIME);

@@ -73,10 +73,10 @@ struct process {
   pid_t pid;
   int id, group, session; /* as the program sees them */
   int pidfd;
-  int has_ended;
-  int status;     /* the status from waitpid, once the process has ended */
-  int is_root;    /* we started this process; a server may have several roots */
-  int is_stopped; /* by a signal such as SIGSTOP */
+  bool has_ended;
+  int status;      /* the status from waitpid, once the process has ended */
+  bool is_root;    /* we started this process; a server may have several roots */
+  bool is_stopped; /* by a signal such as SIGSTOP */
   /* The wait status of a stop or a SIGCONT that the parent has not waited for yet, or 0. */
   int untold_status;
   struct process *parent; /* NULL once the parent has waited for it */
@@ -95,7 +95,7 @@ struct process {
   int programs;                   /* how often it has called exec */
   int timers_made;
   int owns_descriptors; /* it has used F_SETOWN, so the kernel may send it SIGIO */
-  int has_stale_files;  /* see files/reopen.h */
+  bool has_stale_files; /* see files/reopen.h */
 
   /* For shortcuts. */
   /* More mappings of the shared pages: one near the libraries, and one near address 0. */
@@ -111,8 +111,8 @@ struct futex_wait {
   long address; /* 0: the thread waits at no futex */
   uint32_t bits;
   uint64_t ticket;
-  int is_shared; /* other processes may wake it */
-  int has_key;
+  bool is_shared; /* other processes may wake it */
+  bool has_key;
   uint64_t key; /* identifies the location in shared memory; 0 in private memory */
 };
 
@@ -120,7 +120,7 @@ struct futex_wait {
 struct spin {
   uint64_t state;  /* the hash of its registers */
   int64_t stalled; /* the total time of its stalls; 0 if the thread is not spinning */
-  int is_stepped;  /* it is in no cycle, so it runs in single steps */
+  bool is_stepped; /* it is in no cycle, so it runs in single steps */
 };
 
 /* The progress of a call that has several requests, such as sendmmsg. */
@@ -133,7 +133,7 @@ struct content;
 
 /* See files/syncs.c. */
 struct disk_wait {
-  int is_waiting;
+  bool is_waiting;
   int fd;                  /* the program's number of the open file, or -1 */
   struct content *content; /* the file or folder, if it is the node's own */
   struct volume_sync request;
@@ -148,38 +148,38 @@ struct thread {
   /* The thread's current system call. An old call, such as open, appears here as its successor,
    * such as openat, and then `is_old` is set. */
   long number, args[6];
-  int is_old;
-  int is_in_call; /* the thread has stopped before a call that has no answer yet */
-  int is_retry;   /* the current call was tried before */
-  int has_run;    /* the kernel has run that call, or another in its place */
-  size_t moved;   /* the bytes that a long read or write has transferred so far */
+  bool is_old;
+  bool is_in_call; /* the thread has stopped before a call that has no answer yet */
+  bool is_retry;   /* the current call was tried before */
+  bool has_run;    /* the kernel has run that call, or another in its place */
+  size_t moved;    /* the bytes that a long read or write has transferred so far */
   struct batch batch;
 
   /* These fields say what the thread waits for. */
-  int is_parked; /* the thread sleeps until it is woken, or until the deadline */
+  bool is_parked; /* the thread sleeps until it is woken, or until the deadline */
   int64_t deadline;
   struct futex_wait futex;
   struct bytes watched; /* an array of struct pollfd, with our copies of its descriptors */
   uint64_t tried_at;    /* if not 0, the call is retried once node.resumes exceeds this */
-  int is_signalled;     /* a signal may be pending */
+  bool is_signalled;    /* a signal may be pending */
   struct disk_wait sync;
   struct process *holder; /* the child of its vfork, which suspends this thread */
   struct content *fifo;   /* the FIFO that it opens, while it waits for the other end */
   long fifo_fd;           /* its descriptor for that FIFO, or -errno */
   uint64_t seen_signals;  /* the pending signals seen during this call: see signals_look_for_io */
 
-  int64_t used;          /* processor time */
-  int64_t stalled_until; /* the thread does not run before this time */
-  int is_awaiting_input; /* the next message ends that stall */
-  int spins;             /* calls in a row that found nothing to do */
-  int short_sleeps;      /* tiny sleeps in a row */
-  int is_monitor;        /* the thread is Go's monitor: see scheduler/monitor.h */
+  int64_t used;           /* processor time */
+  int64_t stalled_until;  /* the thread does not run before this time */
+  bool is_awaiting_input; /* the next message ends that stall */
+  int spins;              /* calls in a row that found nothing to do */
+  int short_sleeps;       /* tiny sleeps in a row */
+  bool is_monitor;        /* the thread is Go's monitor: see scheduler/monitor.h */
 
   struct spin spin;
-  int probes;    /* how often the watchdog may still interrupt it with SIGSTOP */
-  int is_probed; /* the watchdog's SIGSTOP is pending */
+  int probes;     /* how often the watchdog may still interrupt it with SIGSTOP */
+  bool is_probed; /* the watchdog's SIGSTOP is pending */
 
-  int is_exiting;
+  bool is_exiting;
   long clear_tid; /* the address of the futex to wake when the thread ends */
   int child_id;   /* the result of its fork, until we have returned that result */
 };
@@ -191,20 +191,20 @@ struct traced_node {
   struct thread *current; /* the thread that ran last; NULL if it has ended */
   struct process *processes;
   struct process *root; /* the first root that we started; once a root has ended, that root */
-  int is_server;        /* it has sockets in place of stdin and stdout: see net/net.h */
+  bool is_server;       /* it has sockets in place of stdin and stdout: see net/net.h */
   int next_id;
   uint64_t tries;     /* how often we have tried a call */
   uint64_t resumes;   /* how often we have let a thread run */
-  int must_poll;      /* a descriptor may have become ready */
+  bool must_poll;     /* a descriptor may have become ready */
   uint64_t stalls;    /* see struct turn_head */
-  int is_inspected;   /* see struct turn_head */
-  int must_end_turn;  /* ends the turn after a disk call with the outcome DISK_WATCHED */
+  bool is_inspected;  /* see struct turn_head */
+  bool must_end_turn; /* ends the turn after a disk call with the outcome DISK_WATCHED */
   struct rng choices; /* the scheduler's random choices */
   struct rng entropy; /* the program's random bits */
 
   int input_fd, output_fds[2]; /* our ends of its stdin, stdout and stderr */
   ino_t input_inode, output_inodes[2];
-  int has_read_input; /* the program has tried to read stdin, so its runtime has started */
+  bool has_read_input; /* the program has tried to read stdin, so its runtime has started */
   struct bytes input, output[2];
   /* Lines for the simulator. They are kept apart from stdout, which may end in the middle of a
    * line. */

@@ -76,7 +76,7 @@ int notes_refuse(int error, const char *format, ...)
  * recur. */
 void notes_reads_input(void)
 {
-  node.has_read_input = 1;
+  node.has_read_input = true;
   for (size_t at = 0; at < at_start.length; at += strlen(at_start.data + at) + 1) {
     notes_add(TURN_NOTE_SURVIVED, at_start.data + at);
     (void)map_remove(&told, key_of(TURN_NOTE_REFUSAL, at_start.data + at));

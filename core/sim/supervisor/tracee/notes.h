@@ -39,6 +39,6 @@ void notes_reads_input(void);
 void notes_explain_end(struct slice last_words);
 
 /* Moves the notes to the end of an answer. Returns 0, or -1 on out of memory. */
-int notes_move(struct bytes *to);
+[[nodiscard]] int notes_move(struct bytes *to);
 
 #endif

@@ -20,7 +20,7 @@ long processor_shared_address(void);
 struct processor_traits {
   const char *features;                 /* a line of /proc/cpuinfo */
   uint64_t hidden_hwcap, hidden_hwcap2; /* features that a program must not find: see auxv.h */
-  int needs_smaps;                      /* some programs do not start without /proc/self/smaps */
+  bool needs_smaps;                     /* some programs do not start without /proc/self/smaps */
   /* The register set that holds the thread pointer, or 0 if a general register holds it. */
   uint32_t thread_pointer_set;
 };
@@ -87,7 +87,7 @@ long processor_child_tid(const struct thread *t);
 
 /* --- a new program ------------------------------------------------------ */
 
-int processor_is_supported(const struct thread *t);
+bool processor_is_supported(const struct thread *t);
 long processor_next_instruction(const struct thread *t);
 long processor_stack(const struct thread *t);
 
@@ -114,11 +114,11 @@ void processor_patch(const struct thread *t, char *shared);
 /* --- instructions that tell the time or give random bits ---------------- */
 
 /* Sets the traps that children inherit. A trapped instruction raises SIGSEGV. Returns 0, or -1. */
-int processor_trap_instructions(void);
+[[nodiscard]] int processor_trap_instructions(void);
 
 /* Returns whether this kernel can trap the processor's counter. If not, a program can read real
  * time. */
-int processor_can_trap_counter(void);
+bool processor_can_trap_counter(void);
 
 /* Renews the settings that exec has cleared. `inject` makes a call in the thread. */
 void processor_trap_again(struct thread *t, long (*inject)(struct thread *, long, const long[6]));

@@ -34,7 +34,7 @@ uint64_t tracee_number(const char *text, const char *label, int base);
 /* A line of /proc/PID/maps. */
 struct mapping {
   long start, end;
-  int is_readable, is_writable, is_executable, is_shared;
+  bool is_readable, is_writable, is_executable, is_shared;
   uint64_t offset, inode;
   dev_t device;
   const char *path; /* valid only during `visit` */
@@ -51,13 +51,13 @@ int tracee_visit_fds(const struct process *p, int (*visit)(int fd, void *ctx), v
 
 /* Checks whether two descriptors lead to the same open file. Returns 1 or 0; or -1 if the kernel
  * cannot tell. */
-int tracee_is_same_file(pid_t pid, int fd, pid_t other_pid, int other_fd);
+[[nodiscard]] int tracee_is_same_file(pid_t pid, int fd, pid_t other_pid, int other_fd);
 
 /* Returns a pidfd, or -1. */
-int tracee_open(pid_t pid);
+[[nodiscard]] int tracee_open(pid_t pid);
 
 /* Returns our copy of a descriptor of the process, or -1. */
-int tracee_copy_fd(const struct process *p, int fd);
+[[nodiscard]] int tracee_copy_fd(const struct process *p, int fd);
 
 /* Closes all descriptors of the calling process from `first` upwards. */
 void tracee_close_from(unsigned first);

@@ -46,7 +46,7 @@ static int64_t processor_time(const struct process *p)
 
 /* Returns whether the thread is blocked in the kernel (state S). A thread that waits for the disk
  * or for a processor has another state. */
-static int is_asleep(const struct thread *t)
+static bool is_asleep(const struct thread *t)
 {
   char text[TRACEE_FACT_BYTES];
   return strstr(tracee_fact(t, "status", text), "\nState:\tS") != nullptr;
@@ -61,7 +61,7 @@ static const char *name_of(const struct thread *t, char *text)
 void watchdog_fail_busy(const struct thread *t)
 {
   char name[TRACEE_FACT_BYTES];
-  const int is_alone = node.thread_count <= 1;
+  const bool is_alone = node.thread_count <= 1;
   node_fail(is_alone ? ENDING_ENDLESS_LOOP : ENDING_BUSY_THREAD,
             "ran for %d s without a system call, as in an endless loop or a spin lock, in its "
             "thread \"%s\"%s",

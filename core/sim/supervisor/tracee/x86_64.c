@@ -172,7 +172,7 @@ long processor_child_tid(const struct thread *t)
 
 /* --- a new program ------------------------------------------------------ */
 
-int processor_is_supported(const struct thread *t)
+bool processor_is_supported(const struct thread *t)
 {
   return t->registers.cs == 0x33; /* the segment of 64-bit code */
 }
@@ -545,9 +545,9 @@ int processor_trap_instructions(void)
   return prctl(PR_SET_TSC, PR_TSC_SIGSEGV);
 }
 
-int processor_can_trap_counter(void)
+bool processor_can_trap_counter(void)
 {
-  return 1;
+  return true;
 }
 
 void processor_trap_again(struct thread *t, long (*inject)(struct thread *, long, const long[6]))
