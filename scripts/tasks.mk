@@ -333,11 +333,13 @@ test-valgrind: ## run a selection of tests, nodes and runs of the simulator unde
 	@$(MAKE) -s all test-programs
 	@scripts/isolated scripts/valgrind $(BUILD)
 
-# For the tarball: it needs nothing of the machine but the kernel.
+# For the tarball: it needs nothing of the machine but the kernel. The linker's part of
+# -fhardened does not apply to a static executable, so the rule spells it out.
 $(BUILD)/hearsay-static: $(addprefix $(BUILD)/core/main/,hearsay.o node_main.o program.o no_dlopen.o) \
   $(BUILD)/embedded.o $(LIBRARY) $(BUILD)/lua.libs
 	@echo "  link    $@"
-	@$(LINK) -static -s -Wl,--gc-sections,--wrap=dlopen,--wrap=dlerror -o $@ $(filter %.o,$^) \
+	@$(filter-out -fhardened,$(LINK)) -static-pie -s -Wl,-z,relro,-z,now \
+	  -Wl,--gc-sections,--wrap=dlopen,--wrap=dlerror -o $@ $(filter %.o,$^) \
 	  $(LIBRARY) @$(BUILD)/lua-test.libs $(SYSTEM_LIBS)
 
 # Debian has no static libnats, so the packages have the shared one in lib/. Unlike a RUNPATH, an RPATH
@@ -357,9 +359,17 @@ install-rock: $(EXECUTABLES)
 	@mkdir -p "$(BINDIR)" && cp $^ "$(BINDIR)"
 	@$(if $(LIVE),,echo "For hearsay live: install libnats-dev (cnats in Homebrew) and then this rock again")
 
+# The packages are built in a folder of their own, with GCC's hardening. By callgrind, that costs a
+# message 1 % more instructions. We leave out the zeroing of local variables, which would make it 3 %.
+HARDENING = $(if $(shell $(CC) -dM -E - </dev/null | grep __clang__),, \
+  -fhardened -Wno-hardened -ftrivial-auto-var-init=uninitialized)
+
 dist: ## write a tarball, a .deb, a rockspec and a Homebrew formula into build/dist
 	@scripts/deps build dist
-	@$(MAKE) -s $(PORTABLE) $(PACKAGED) rockspec
+	@$(MAKE) -s BUILD=$(BUILD)-hardened NATIVE=$(BUILD)-hardened/native CFLAGS="$(CFLAGS) $(strip $(HARDENING))" packages
+
+.PHONY: packages
+packages: $(PORTABLE) $(PACKAGED) rockspec
 	@scripts/package/tarball $(PORTABLE)
 	@scripts/package/formula "$(GIT_URL)"
 	@! command -v dpkg-deb >/dev/null || scripts/package/deb $(BUILD)/hearsay $(BUILD)/hearsay-live-portable
