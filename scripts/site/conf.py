@@ -15,7 +15,6 @@ suppress_warnings = ["misc.highlighting_failure"]  # examples leave parts out
 html_theme = "furo"
 html_static_path = ["static"]
 html_css_files = ["site.css"]
-html_js_files = ["old_links.js"]
 html_search_scorer = os.path.join(os.path.dirname(__file__), "scorer.js")
 html_copy_source = html_show_copyright = html_use_index = False
 html_theme_options = {
