@@ -15,7 +15,7 @@
 
 local copies = require "hearsay.internal.copies"
 local digest = require "hearsay.digest"
-local hashes = require "hearsay.raft.hashes"
+local hashes = require "hearsay.raft.machine.hashes"
 local json = require "hearsay.json"
 
 local PART_BYTES = 128 << 10

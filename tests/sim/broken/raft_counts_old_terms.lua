@@ -2,7 +2,7 @@
 -- not begin its term with an entry of its own. A later leader may lack these entries and overwrite
 -- them: figure 8 of the paper.
 
-local replication = require "hearsay.raft.replication"
+local replication = require "hearsay.raft.protocol.replication"
 
 local new = replication.new
 

@@ -1,7 +1,7 @@
 --- Broken: a leader never asks whether a majority still follows it. When it is cut off, it
 -- continues to lead, and answers reads from its old state.
 
-local replication = require "hearsay.raft.replication"
+local replication = require "hearsay.raft.protocol.replication"
 
 local new = replication.new
 

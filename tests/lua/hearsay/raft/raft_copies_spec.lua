@@ -1,7 +1,7 @@
 local testing = require "hearsay.testing"
 
 local SCRIPT = [[
-  local node, copies = require "hearsay", require "hearsay.raft.copies"
+  local node, copies = require "hearsay", require "hearsay.raft.guards.copies"
   node.on("copy", function(msg)
     local left = 10
     return { type = "copy_ok", ok = (pcall(copies.write, msg.body.key, function()

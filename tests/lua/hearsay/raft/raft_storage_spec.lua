@@ -94,7 +94,7 @@ end)
 
 describe("the sessions of a server", function()
   it("are kept for as long as a retry of theirs can follow", function()
-    local all = require("hearsay.raft.sessions").new()
+    local all = require("hearsay.raft.machine.sessions").new()
     local function apply(term, session)
       return all:apply(term, { origin = "n1", session = session, number = 1, floor = 1 })
     end

@@ -3,7 +3,7 @@
 
 local lists = require "hearsay.internal.lists"
 local randoms = require "hearsay.random"
-local schedule = require "hearsay.raft.schedule"
+local schedule = require "hearsay.raft.machine.schedule"
 local testing = require "hearsay.testing"
 
 local SCRIPT = "tests/lua/fixtures/raft_time.lua"

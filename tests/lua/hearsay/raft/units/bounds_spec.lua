@@ -9,7 +9,7 @@ describe("Raft's admission", function()
     local host = bench.host()
     local server = { options = { backlog = backlog or 1 << 30, window = 0 },
       timing = { request_timeout = 2 } }
-    return host:require("hearsay.raft.admission").new(server, 0.5), host
+    return host:require("hearsay.raft.protocol.admission").new(server, 0.5), host
   end
 
   it("has room for one request of any size, and for more within the backlog", function()
@@ -67,7 +67,7 @@ end)
 describe("Raft's send window", function()
   local function new()
     local host = bench.host()
-    local window = host:require("hearsay.raft.send_window").new()
+    local window = host:require("hearsay.raft.protocol.send_window").new()
     return window, host, function(bytes, deadline)
       local change = { bytes = bytes, deadline = deadline or 9, changed = host.node.condition(),
         sent_at = false, is_dropped = false }

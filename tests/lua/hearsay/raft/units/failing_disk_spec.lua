@@ -83,7 +83,7 @@ describe("a Raft server whose disk fails", function()
       end, ...)
     end
     for _ = 1, 2 do -- Two rounds fail before the first task runs.
-      host:require("hearsay.raft.handover").give_up(host.server.replication)
+      host:require("hearsay.raft.protocol.handover").give_up(host.server.replication)
     end
     host.node.spawn = spawn
     local request = serve(host, 0.1, { "n1", "n2" })[1]

@@ -167,7 +167,7 @@ end)
 
 describe("a message of Raft", function()
   it("has entries, requests and reads only of the right shape", function()
-    local codec = bench.host():require("hearsay.raft.codec")
+    local codec = bench.host():require("hearsay.raft.protocol.codec")
     for name, texts in pairs({
       is_entry = { "5", "[-1,false]", "[1,5]", '[1,["n",1,1,1,1,1]]', '[1,["n",1,1,1,-1]]',
         "[1,[0,1,1,1]]", '[1,["n",-1,1,1]]', '[1,["n",1,-1,1]]', "[1,false,-1]" },

@@ -188,7 +188,7 @@ describe("Raft's state machine", function()
     commit(host, entries(1, 1, 1))
     function host.calls.next_slice() slices = slices + 1 end
     assert.equal(3, slices_of(commit, host, entries(1, 2, 4)))
-    assert.equal(3, slices_of(host:require("hearsay.raft.log").open, true))
+    assert.equal(3, slices_of(host:require("hearsay.raft.protocol.log").open, true))
     local check = 11 -- reads the snapshot again, saves the state, and hashes both twice
     assert.equal(3 + check, slices_of(host.part, host, 5, bench.snapshot_text({})))
     assert.equal(3, slices_of(host.part, host, 6, '{"origins":{},"state":[]}\n'))
@@ -323,7 +323,7 @@ describe("a Raft machine that runs out of memory", function()
 
   it("stops in the simulator, rather than state a hash that a shortage has spoilt", function()
     local host, server = bench.follower({ apply = function() return {} end }, bench.CHECKED)
-    host:require("hearsay.raft.hashes").exact = function() host.shortages = 1 end
+    host:require("hearsay.raft.machine.hashes").exact = function() host.shortages = 1 end
     commit(host, entries(1, 1, 1))
     assert.same({ "stopped", {} }, { server.machine.phase, host.replicas })
   end)

@@ -11,7 +11,7 @@ local function open(records)
     stored:append("raft", record)
   end
   local host = bench.host(3, stored)
-  return host:require("hearsay.raft.log").open(true), host
+  return host:require("hearsay.raft.protocol.log").open(true), host
 end
 
 local function text_of(log)
@@ -79,7 +79,7 @@ describe("Raft's log of version 2", function()
     local text = ("0123456789"):rep(300000)
     local _, host = open({ { "version", 2 }, { "term", 2, "n1" }, { "snapshot", 4, 1, text } })
     assert.same({ "version", 3 }, host.disk.stored:entries("raft", 0, 1)[1][2])
-    local log = bench.host(3, host.disk.stored):require("hearsay.raft.log").open(true)
+    local log = bench.host(3, host.disk.stored):require("hearsay.raft.protocol.log").open(true)
     assert.same({ 2, "n1", 4, true }, { log.term, log.vote, log:last(), text_of(log) == text })
   end)
 
@@ -94,14 +94,14 @@ describe("a Raft snapshot of version 2", function()
   -- Reads a text that is stored in pieces. Returns the head, and the input of `clear` and `add`.
   local function read(text, bytes, is_map)
     local host, calls = bench.host(), {}
-    local snapshots = host:require("hearsay.raft.snapshots").new(journals.new())
+    local snapshots = host:require("hearsay.raft.protocol.snapshots").new(journals.new())
     local snapshot = snapshots:begin(1, 1, 0)
     for at = 1, #text, bytes do
       snapshots:add(text:sub(at, at + bytes - 1))
     end
     local function note(_, value) table.insert(calls, value) end
     local state = { is_map = is_map, clear = note, add = note }
-    return host:require("hearsay.raft.snapshot_text").read(snapshots, snapshot, state), calls
+    return host:require("hearsay.raft.machine.snapshot_text").read(snapshots, snapshot, state), calls
   end
 
   it("has one part, whatever the size of its pieces", function()

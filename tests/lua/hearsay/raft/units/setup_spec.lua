@@ -18,7 +18,7 @@ describe("Raft's wait for a script's setup", function()
     server = { term = term or 1, machine = machine, follower = { leader_commit = 1 },
       log = { history = { applied = 2, errors = {} } }, options = { version = 4 },
       status = { progress = {}, check_service = function() checks = checks + 1 end } }
-    setup = host:require("hearsay.raft.setup").new(server)
+    setup = host:require("hearsay.raft.guards.setup").new(server)
     host.startup.unfinished_inits[coroutine.running()] = true
   end
   before_each(function() start() end)

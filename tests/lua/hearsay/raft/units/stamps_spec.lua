@@ -16,7 +16,7 @@ local function open(in_log, in_file, owner)
   local host = bench.host()
   host.disk:append("stamp", { number = in_log, owner = owner or "n0" })
   host.stamp_file:commit("stamp", in_file)
-  return host, host:require("hearsay.raft.stamps").open(host.disk)
+  return host, host:require("hearsay.raft.protocol.stamps").open(host.disk)
 end
 
 describe("the stamps of a Raft log", function()
@@ -80,7 +80,7 @@ describe("the stamps of a Raft log", function()
     local function refusal(damage)
       local host = bench.host()
       host.modules["hearsay.log"].open = function() return nil, "no access", damage end
-      return select(2, pcall(host:require("hearsay.raft.stamps").open, host.disk))
+      return select(2, pcall(host:require("hearsay.raft.protocol.stamps").open, host.disk))
     end
     assert.equal("no access", refusal())
     assert.matches("^a bad record%. Move it away", refusal("a bad record"))

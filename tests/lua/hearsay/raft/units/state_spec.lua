@@ -292,7 +292,7 @@ describe("the text of Raft's state", function()
 
   it("has an exact hash of a map of one small part, and none of other states", function()
     local host = bench.host()
-    local states = host:require("hearsay.raft.state")
+    local states = host:require("hearsay.raft.machine.state")
     local state = states.new({ state = host:require("hearsay.raft.map").new() })
     assert.equal(0, (state:exact_digest({ "{}" })))
     for _, lines in ipairs({ {}, { "{}", "{}" }, { (" "):rep(64 << 10) } }) do
@@ -337,7 +337,7 @@ describe("Raft's hashes", function()
 
   it("of parts add up, however a state is split", function()
     local host = bench.host()
-    local states = host:require("hearsay.raft.state")
+    local states = host:require("hearsay.raft.machine.state")
     local own = states.new({ state = {} })
     assert.equal(own:hash('[["a","b"],[1,2]]'), own:hash('[["b"],[2]]') + own:hash('[["a"],[1]]'))
     for _, options in ipairs({ {}, { state = host:require("hearsay.raft.map").new() } }) do

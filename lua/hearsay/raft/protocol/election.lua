@@ -5,11 +5,11 @@
 -- server that was cut off would return with a newer term, and depose a leader that works.
 -- @module hearsay.raft.election
 
-local background = require "hearsay.raft.background"
+local background = require "hearsay.raft.protocol.background"
 local cluster = require "hearsay.internal.cluster"
 local host = require "hearsay.host"
 local errors = require "hearsay.errors"
-local messages = require "hearsay.raft.messages"
+local messages = require "hearsay.raft.protocol.messages"
 local node = require "hearsay"
 local own = require "hearsay.internal.own"
 

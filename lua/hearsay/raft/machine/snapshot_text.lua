@@ -112,7 +112,7 @@ end
 ---@return boolean has_parts
 local function open(snapshots, snapshot, is_map)
   if is_old(snapshots, snapshot) then
-    return require("hearsay.raft.snapshot_migration").open(snapshots, snapshot, is_map)
+    return require("hearsay.raft.machine.snapshot_migration").open(snapshots, snapshot, is_map)
   end
   local next_line = snapshots:lines(snapshot)
   local first = assert(next_line())

@@ -12,11 +12,11 @@
 -- another server leads, it has taken a checkpoint (hearsay.raft.checkpoints), and the script has no
 -- task or timer left that could still write. See live.program for the host's side.
 
-local background = require "hearsay.raft.background"
+local background = require "hearsay.raft.protocol.background"
 local cluster = require "hearsay.internal.cluster"
 local dispatch = require "hearsay.dispatch"
 local host = require "hearsay.host"
-local messages = require "hearsay.raft.messages"
+local messages = require "hearsay.raft.protocol.messages"
 local node = require "hearsay"
 local own = require "hearsay.internal.own"
 

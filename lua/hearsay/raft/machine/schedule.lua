@@ -13,7 +13,7 @@
 -- (see hearsay.raft.codec).
 
 local digest = require "hearsay.digest"
-local hashes = require "hearsay.raft.hashes"
+local hashes = require "hearsay.raft.machine.hashes"
 local json = require "hearsay.json"
 
 local NAME, DUE, SERIAL, TEXT = 1, 2, 3, 4

@@ -11,9 +11,9 @@
 -- cover its commit index, since an older one could replace entries that it has acked.
 -- @module hearsay.raft.follower
 
-local codec = require "hearsay.raft.codec"
+local codec = require "hearsay.raft.protocol.codec"
 local errors = require "hearsay.errors"
-local messages = require "hearsay.raft.messages"
+local messages = require "hearsay.raft.protocol.messages"
 local node = require "hearsay"
 
 local MAX_EARLY = 256 -- appends

@@ -47,11 +47,11 @@
 -- - Maelstrom never replaces a disk, and may partition the network before any node can send. So
 --   under Maelstrom a server without a log is new, and skips the survey (see log.open).
 
-local background = require "hearsay.raft.background"
+local background = require "hearsay.raft.protocol.background"
 local cluster = require "hearsay.internal.cluster"
 local host = require "hearsay.host"
 local errors = require "hearsay.errors"
-local messages = require "hearsay.raft.messages"
+local messages = require "hearsay.raft.protocol.messages"
 local node = require "hearsay"
 local own = require "hearsay.internal.own"
 

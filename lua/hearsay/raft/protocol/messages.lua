@@ -5,7 +5,7 @@
 
 local brief = require "hearsay.brief"
 local cluster = require "hearsay.internal.cluster"
-local codec = require "hearsay.raft.codec"
+local codec = require "hearsay.raft.protocol.codec"
 local host = require "hearsay.host"
 local errors = require "hearsay.errors"
 local malformed = require "hearsay.malformed"

@@ -21,7 +21,7 @@
 -- - If `apply` depends on a variable that only an earlier incarnation had set, it may raise in
 --   every replay. A changed script is then refused until that error is fixed.
 
-local background = require "hearsay.raft.background"
+local background = require "hearsay.raft.protocol.background"
 local node = require "hearsay"
 local startup = require "hearsay.internal.startup"
 

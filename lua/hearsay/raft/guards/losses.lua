@@ -10,11 +10,11 @@
 
 local digest = require "hearsay.digest"
 local host = require "hearsay.host"
-local hashes = require "hearsay.raft.hashes"
+local hashes = require "hearsay.raft.machine.hashes"
 local json = require "hearsay.json"
 local node = require "hearsay"
-local snapshot_text = require "hearsay.raft.snapshot_text"
-local states = require "hearsay.raft.state"
+local snapshot_text = require "hearsay.raft.machine.snapshot_text"
+local states = require "hearsay.raft.machine.state"
 
 local TICK = 1.1 -- seconds; a clock that counts whole seconds has moved by then
 local ITEMS, LENGTH = 1, 2 -- the steps of a path that are not keys

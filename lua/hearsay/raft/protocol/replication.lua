@@ -18,16 +18,16 @@
 -- @module hearsay.raft.replication
 
 local cluster = require "hearsay.internal.cluster"
-local codec = require "hearsay.raft.codec"
+local codec = require "hearsay.raft.protocol.codec"
 local host = require "hearsay.host"
-local facts = require "hearsay.raft.facts"
+local facts = require "hearsay.raft.protocol.facts"
 local flow = require "hearsay.flow"
-local handover = require "hearsay.raft.handover"
-local intake = require "hearsay.raft.intake"
+local handover = require "hearsay.raft.protocol.handover"
+local intake = require "hearsay.raft.protocol.intake"
 local json = require "hearsay.json"
 local node = require "hearsay"
 local own = require "hearsay.internal.own"
-local peer = require "hearsay.raft.peer"
+local peer = require "hearsay.raft.protocol.peer"
 
 local READ_BYTES = 32 -- of a read's session and number in a message
 -- While operations are scheduled, an entry notes the time so often. A restart of all servers loses

@@ -25,19 +25,19 @@
 -- hearsay.raft.log_migration converts the records of older versions when the file is opened.
 -- @module hearsay.raft.log
 
-local clock = require "hearsay.raft.clock"
+local clock = require "hearsay.raft.protocol.clock"
 local cluster = require "hearsay.internal.cluster"
-local codec = require "hearsay.raft.codec"
+local codec = require "hearsay.raft.protocol.codec"
 local host = require "hearsay.host"
 local flow = require "hearsay.flow"
-local history = require "hearsay.raft.history"
+local history = require "hearsay.raft.guards.history"
 local journals = require "hearsay.log"
 local json = require "hearsay.json"
-local membership = require "hearsay.raft.membership"
+local membership = require "hearsay.raft.protocol.membership"
 local node = require "hearsay"
-local rescue = require "hearsay.raft.rescue"
-local snapshots = require "hearsay.raft.snapshots"
-local stamps = require "hearsay.raft.stamps"
+local rescue = require "hearsay.raft.guards.rescue"
+local snapshots = require "hearsay.raft.protocol.snapshots"
+local stamps = require "hearsay.raft.protocol.stamps"
 
 local FILE, KEY, VERSION = "raft.log", "raft", 3
 local READ_BYTES = 1 << 20 -- of the records that are decoded at once
@@ -148,7 +148,7 @@ end
 local function read_records(self, journal)
   local first = journal:entries(KEY, 0, 1)[1]
   if first and not (first[2][1] == "version" and first[2][2] == VERSION) then
-    return require("hearsay.raft.log_migration").replay(self, records_of(journal))
+    return require("hearsay.raft.protocol.log_migration").replay(self, records_of(journal))
   end
   for record in records_of(journal) do
     self:record(table.unpack(record))
@@ -214,7 +214,7 @@ function log.open(is_durable)
     self:record("promise", false, true)
   end
   if old_snapshot then
-    require("hearsay.raft.log_migration").store_snapshot(self, old_snapshot)
+    require("hearsay.raft.protocol.log_migration").store_snapshot(self, old_snapshot)
   end
   self:trim(self.snapshot.index)
   return self

@@ -3,11 +3,11 @@
 
 local digest = require "hearsay.digest"
 local host = require "hearsay.host"
-local hashes = require "hearsay.raft.hashes"
+local hashes = require "hearsay.raft.machine.hashes"
 local json = require "hearsay.json"
 local long_json = require "hearsay.internal.long_json"
 local map = require "hearsay.raft.map"
-local shortage = require "hearsay.raft.shortage"
+local shortage = require "hearsay.raft.machine.shortage"
 
 -- A raft.map with fewer bytes than this is always saved as a single part, whatever the order of its
 -- keys.

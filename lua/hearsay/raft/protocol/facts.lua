@@ -7,7 +7,7 @@
 
 local cluster = require "hearsay.internal.cluster"
 local host = require "hearsay.host"
-local log = require "hearsay.raft.log"
+local log = require "hearsay.raft.protocol.log"
 local node = require "hearsay"
 
 local SKIPPED_TERMS = 16 -- a new leader makes claims about at most this many skipped terms

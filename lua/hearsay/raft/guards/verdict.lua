@@ -19,7 +19,7 @@
 -- A durable server stores its standing in the journal, in the last record under the key "standing".
 
 local cluster = require "hearsay.internal.cluster"
-local copies = require "hearsay.raft.copies"
+local copies = require "hearsay.raft.guards.copies"
 local host = require "hearsay.host"
 local node = require "hearsay"
 

@@ -9,7 +9,7 @@
 local host = require "hearsay.host"
 local flow = require "hearsay.flow"
 local journals = require "hearsay.log"
-local snapshot_text = require "hearsay.raft.snapshot_text"
+local snapshot_text = require "hearsay.raft.machine.snapshot_text"
 local text_parts = require "hearsay.internal.text_parts"
 
 local KEPT = 3 -- the maximum number of backups of each kind

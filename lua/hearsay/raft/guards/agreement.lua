@@ -18,10 +18,10 @@
 local cluster = require "hearsay.internal.cluster"
 local digest = require "hearsay.digest"
 local host = require "hearsay.host"
-local hashes = require "hearsay.raft.hashes"
+local hashes = require "hearsay.raft.machine.hashes"
 local json = require "hearsay.json"
 local node = require "hearsay"
-local shortage = require "hearsay.raft.shortage"
+local shortage = require "hearsay.raft.machine.shortage"
 local text_parts = require "hearsay.internal.text_parts"
 local watch = require "hearsay.internal.watch"
 

@@ -24,13 +24,13 @@
 -- the key "checked".
 
 local brief = require "hearsay.brief"
-local copies = require "hearsay.raft.copies"
+local copies = require "hearsay.raft.guards.copies"
 local json = require "hearsay.json"
-local losses = require "hearsay.raft.losses"
+local losses = require "hearsay.raft.guards.losses"
 local node = require "hearsay"
-local snapshot_text = require "hearsay.raft.snapshot_text"
+local snapshot_text = require "hearsay.raft.machine.snapshot_text"
 local sorted = require "hearsay.sorted"
-local states = require "hearsay.raft.state"
+local states = require "hearsay.raft.machine.state"
 
 local KEY = "checked"
 -- For a snapshot with more bytes than this, the warning does not name the field that has changed,

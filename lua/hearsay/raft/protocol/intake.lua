@@ -4,11 +4,11 @@
 -- The leader decides only once about each change, and gives a retry the same answer. So it appends
 -- a change at most once in its term, and never appends a change that it has refused.
 
-local admission = require "hearsay.raft.admission"
-local codec = require "hearsay.raft.codec"
+local admission = require "hearsay.raft.protocol.admission"
+local codec = require "hearsay.raft.protocol.codec"
 local json = require "hearsay.json"
 local node = require "hearsay"
-local sessions = require "hearsay.raft.sessions"
+local sessions = require "hearsay.raft.machine.sessions"
 
 local SHARE = 0.5 -- a commit should take at most this fraction of the request timeout
 local ENTRY_BYTES = 64 -- the approximate size of an entry without its origin and operation

@@ -17,9 +17,9 @@
 -- Each append has a "stamp": the leader's time, made strictly increasing. The leader compares
 -- stamps to recognize acks of outdated appends.
 
-local background = require "hearsay.raft.background"
+local background = require "hearsay.raft.protocol.background"
 local host = require "hearsay.host"
-local facts = require "hearsay.raft.facts"
+local facts = require "hearsay.raft.protocol.facts"
 local flow = require "hearsay.flow"
 local json = require "hearsay.json"
 local node = require "hearsay"

@@ -14,7 +14,7 @@
 -- previous size, if `hearsay live node` reports it.
 
 local cluster = require "hearsay.internal.cluster"
-local codec = require "hearsay.raft.codec"
+local codec = require "hearsay.raft.protocol.codec"
 local host = require "hearsay.host"
 local json = require "hearsay.json"
 local node = require "hearsay"

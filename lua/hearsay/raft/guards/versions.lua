@@ -5,11 +5,11 @@
 -- server backs up its state if it is durable, calls the script's `upgrade`, and takes a snapshot. A
 -- new group upgrades at its first entry, before any change.
 
-local codec = require "hearsay.raft.codec"
-local copies = require "hearsay.raft.copies"
+local codec = require "hearsay.raft.protocol.codec"
+local copies = require "hearsay.raft.guards.copies"
 local host = require "hearsay.host"
 local node = require "hearsay"
-local snapshot_text = require "hearsay.raft.snapshot_text"
+local snapshot_text = require "hearsay.raft.machine.snapshot_text"
 
 ---@class raft.Versions
 ---@field server raft.Server

@@ -9,16 +9,16 @@
 -- turn of the node share a message, or those of `gather` seconds.
 -- @module hearsay.raft.requests
 
-local admission = require "hearsay.raft.admission"
-local codec = require "hearsay.raft.codec"
+local admission = require "hearsay.raft.protocol.admission"
+local codec = require "hearsay.raft.protocol.codec"
 local digest = require "hearsay.digest"
 local host = require "hearsay.host"
 local errors = require "hearsay.errors"
 local json = require "hearsay.json"
-local messages = require "hearsay.raft.messages"
+local messages = require "hearsay.raft.protocol.messages"
 local node = require "hearsay"
 local own = require "hearsay.internal.own"
-local send_window = require "hearsay.raft.send_window"
+local send_window = require "hearsay.raft.protocol.send_window"
 
 local REQUEST_BYTES = 40 -- of a request in a message, besides its operation
 local SHARE = 0.7 -- of the deadline, that a request should take at most

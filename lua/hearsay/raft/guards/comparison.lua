@@ -12,11 +12,11 @@ local cluster = require "hearsay.internal.cluster"
 local host = require "hearsay.host"
 local json = require "hearsay.json"
 local long_json = require "hearsay.internal.long_json"
-local messages = require "hearsay.raft.messages"
+local messages = require "hearsay.raft.protocol.messages"
 local node = require "hearsay"
 local own = require "hearsay.internal.own"
 local script_hash = require "hearsay.internal.script_hash"
-local state = require "hearsay.raft.state"
+local state = require "hearsay.raft.machine.state"
 
 local MIN_INTERVAL = 20 -- the minimum seconds between two comparisons
 local BYTES_A_SECOND = 100000 -- the average rate of hashing, which takes at most about 1% of a core
