@@ -48,6 +48,7 @@ local WITHOUT_PAGE = "hearsay.kafka.recovery"
 -- These folders of lua/hearsay have only internal modules.
 local PRIVATE_FOLDERS = {
   "crdt/map", "flow", "gossip/hub", "gossip/link", "internal", "outbox", "topology",
+  "raft/guards", "raft/machine", "raft/protocol",
 }
 
 function files.is_in_private_folder(path)
@@ -62,15 +63,7 @@ end
 --- The other internal modules. A C file is internal unless its first comment has @module.
 files.internal = {
   "brief", "codes", "digest", "dispatch", "kafka.gaps", "malformed", "take_options",
-  "raft.election", "raft.follower", "raft.log", "raft.machine",
-  "raft.messages", "raft.replication", "raft.requests", "raft.sessions",
-  "raft.admission", "raft.intake", "raft.peer", "raft.rejoin", "raft.snapshots",
-  "raft.snapshot_text", "raft.status", "raft.timing", "raft.agreement", "raft.comparison",
-  "raft.codec", "raft.server", "raft.facts", "raft.send_window", "raft.state", "raft.watchers",
-  "raft.clock", "raft.schedule", "raft.hashes", "raft.shortage", "raft.history", "raft.membership",
-  "raft.copies", "raft.handover", "raft.versions", "raft.rescue", "raft.losses", "raft.progress",
-  "raft.background", "raft.setup", "raft.log_migration", "raft.snapshot_migration",
-  "raft.checkpoints", "raft.stamps", "raft.verdict",
+  "raft.machine", "raft.progress", "raft.server", "raft.status", "raft.watchers",
   "crdt.changes", "crdt.delta", "crdt.elements", "crdt.names", "crdt.replica", "crdt.states",
   "crdt.storage", "crdt.write_time",
   "gossip.graph", "gossip.mismatch", "gossip.policies", "gossip.reconcile",

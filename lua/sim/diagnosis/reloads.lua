@@ -1,5 +1,5 @@
 --- Reads and describes the reloads of a run. In a reload, the simulator tests a Raft script by
---- passing its state through `save` and `load`; see hearsay.raft.agreement.
+--- passing its state through `save` and `load`; see hearsay.raft.guards.agreement.
 
 local format = require "sim.base.format"
 local json = require "hearsay.json"

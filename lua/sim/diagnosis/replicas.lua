@@ -1,5 +1,5 @@
 --- Explains why two Raft replicas differ, from the statements that they made about one log entry.
---- See hearsay.raft.agreement.
+--- See hearsay.raft.guards.agreement.
 
 local format = require "sim.base.format"
 local json = require "hearsay.json"

@@ -261,7 +261,7 @@ function Cluster:init_one(id, done, all_started_in, is_restart)
     body.all_started_in = all_started_in or 0 -- see node.all_started
   end
   body.regions = self.is_script(id) and self.regions or nil -- see hearsay.gossip.own_graph
-  body.is_restart = self.is_script(id) and is_restart or nil -- see hearsay.raft.log
+  body.is_restart = self.is_script(id) and is_restart or nil -- see hearsay.raft.protocol.log
   body.skips_reloads = self.is_script(id) and self.opts.skips_reloads or nil
   for name, value in pairs(self.servers and self.servers.init_fields[id] or {}) do
     body[name] = value

@@ -3,8 +3,8 @@
 --
 -- After a restart, the script applies the entries since the last snapshot again. If `apply` was
 -- changed meanwhile, that would rewrite acknowledged changes. So a server takes a checkpoint when
--- the changes pause, and when it stops (hearsay.raft.handover). Under a steady load it takes none,
--- since a crash would find newer entries anyway.
+-- the changes pause, and when it stops (hearsay.raft.protocol.handover). Under a steady load it
+-- takes none, since a crash would find newer entries anyway.
 --
 -- A snapshot costs as much as the state is large, so checkpoints have a budget of bytes.
 

@@ -5,8 +5,8 @@
 -- Nothing is retried: a server that misses a comparison takes part in the next one.
 --
 -- Some comparisons are votes, in which each server also sends a more tolerant and more expensive
--- hash. Only a vote can stop a server: see hearsay.raft.verdict. The leader begins a vote when
--- states differ, and without the usual wait when a server wants one.
+-- hash. Only a vote can stop a server: see hearsay.raft.guards.verdict. The leader begins a vote
+-- when states differ, and without the usual wait when a server wants one.
 
 local cluster = require "hearsay.internal.cluster"
 local host = require "hearsay.host"

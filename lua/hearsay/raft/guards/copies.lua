@@ -3,8 +3,8 @@
 --
 -- The file is a hearsay.log. Each backup has its own key, made of its kind and an index of the Raft
 -- log, such as "upgrade 1006". The key's entries are the pieces of the backup's text, in the format
--- of hearsay.raft.snapshot_text. Committing the last offset marks the backup as complete. This
--- module never drops a key of any other form.
+-- of hearsay.raft.machine.snapshot_text. Committing the last offset marks the backup as complete.
+-- This module never drops a key of any other form.
 
 local host = require "hearsay.host"
 local flow = require "hearsay.flow"

@@ -1,15 +1,15 @@
 -- Protects the data from a script whose `load` drops or alters part of a snapshot. (For the
--- recovery of a lost disk, see hearsay.raft.rejoin.)
+-- recovery of a lost disk, see hearsay.raft.protocol.rejoin.)
 --
 -- When a script loads a snapshot that another script wrote, the server calls `save` and compares
--- the result with the snapshot. If data is lost (hearsay.raft.losses), the server halts its
+-- the result with the snapshot. If data is lost (hearsay.raft.guards.losses), the server halts its
 -- machine. So it neither serves that state nor saves it, and the earlier script finds its snapshot
 -- intact.
 --
 -- The server goes on if the script has a higher version than the snapshot, if the snapshot does not
 -- name its script, or if a default, a clock or the order of `pairs` could explain the difference.
 -- The next snapshot would then make any loss permanent. So the server backs the snapshot up
--- (hearsay.raft.copies), and warns the operator.
+-- (hearsay.raft.guards.copies), and warns the operator.
 --
 -- A rollback may drop the defaults that the newer script added when this server deployed it, as
 -- long as they have kept their values. The server records them for that purpose.
@@ -47,7 +47,7 @@ local MAX_DECODED = 1 << 20
 
 ---@class raft.Defaults
 ---@field script string The hash of the script whose snapshot lacked them.
----@field values integer[] Their hashes, from hearsay.raft.losses.
+---@field values integer[] Their hashes, from hearsay.raft.guards.losses.
 
 ---@class raft.Checked
 ---@field index? integer The log index of the snapshot that was checked last.

@@ -1,8 +1,8 @@
--- Acts on a comparison of the servers' states (hearsay.raft.comparison). A server is "outvoted" if
--- a majority of the group agrees on another state. It then refuses its clients, backs its state up
--- (hearsay.raft.copies), and loads a snapshot of the leader. Meanwhile it still stores entries and
--- takes part in elections, and if it leads, it hands over. So a verdict never costs the group its
--- majority.
+-- Acts on a comparison of the servers' states (hearsay.raft.guards.comparison). A server is
+-- "outvoted" if a majority of the group agrees on another state. It then refuses its clients, backs
+-- its state up (hearsay.raft.guards.copies), and loads a snapshot of the leader. Meanwhile it still
+-- stores entries and takes part in elections, and if it leads, it hands over. So a verdict never
+-- costs the group its majority.
 --
 -- - Only a vote can outvote a server. A vote uses a hash that the order of `pairs` does not affect:
 --   see state.tolerant_hash.
@@ -13,7 +13,7 @@
 -- - If a repaired server is outvoted again, and no server that serves runs its script, that script
 --   is the cause. Another repair would not last, so the server waits for a rollback, or for the
 --   deployment to reach a second server.
--- - A script that adds a default or the time to the data that it loads (hearsay.raft.rescue) would
+-- - A script that adds a default or the time to the data that it loads (see rescue.lua) would
 --   always be blamed in that way. So only a majority that includes that script can outvote it.
 --
 -- A durable server stores its standing in the journal, in the last record under the key "standing".

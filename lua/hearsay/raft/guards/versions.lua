@@ -16,7 +16,7 @@ local snapshot_text = require "hearsay.raft.machine.snapshot_text"
 ---@field own integer The script's version.
 ---@field group integer The version of this server's state.
 ---@field first integer The lowest script version among this server and the peers that it has
----  surveyed (see hearsay.raft.rejoin). A new group starts at this version.
+---  surveyed (see hearsay.raft.protocol.rejoin). A new group starts at this version.
 ---@field copied integer The index of the last upgrade entry for which a backup was attempted.
 local Versions = {}
 Versions.__index = Versions

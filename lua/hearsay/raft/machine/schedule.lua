@@ -10,7 +10,7 @@
 -- New groups use "name". The rule "call" exists only to replay stored data: entries and snapshots
 -- that name no rule were applied under it, and another order could give another state. All servers
 -- must switch at the same entry, so a leader that finds "call" in force logs the switch to "name"
--- (see hearsay.raft.codec).
+-- (see hearsay.raft.protocol.codec).
 
 local digest = require "hearsay.digest"
 local hashes = require "hearsay.raft.machine.hashes"
@@ -29,8 +29,8 @@ local NAME, DUE, SERIAL, TEXT = 1, 2, 3, 4
 ---@field places table<string, integer> The position of each row in the heap, by name.
 ---@field serial integer The highest serial number so far.
 ---@field ties raft.Ties The tie-breaking rule for new rows.
----@field checksum? integer A hash of the effects of `set` and `cancel` since hearsay.raft.agreement
----  reset it to 0. It is nil outside the simulator.
+---@field checksum? integer A hash of the effects of `set` and `cancel` since
+---  hearsay.raft.guards.agreement reset it to 0. It is nil outside the simulator.
 ---@field last_name string The name of the operation that was last set or cancelled.
 local Schedule = {}
 Schedule.__index = Schedule

@@ -97,7 +97,7 @@ function Text:take_origins()
   return assert(json.decode(head)).origins
 end
 
---- Converts `origins` to the rows that sessions.new in hearsay.raft.sessions takes.
+--- Converts `origins` to the rows that sessions.new in hearsay.raft.machine.sessions takes.
 ---@param origins table<string, {floor: integer, applied: table<string, true>}>
 ---@return any[][]
 local function sessions_of(origins)

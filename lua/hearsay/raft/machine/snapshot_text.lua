@@ -87,9 +87,9 @@ function snapshot_text.write(server, draft, head, state)
   return true
 end
 
--- Whether a snapshot needs hearsay.raft.snapshot_migration. The version of our own log does not
--- tell us, because the snapshot may come from another server. But the keys are sorted, so such a
--- snapshot begins with "origins", a key that today's header does not have.
+-- Whether a snapshot needs hearsay.raft.machine.snapshot_migration. The version of our own log does
+-- not tell us, because the snapshot may come from another server. But the keys are sorted, so such
+-- a snapshot begins with "origins", a key that today's header does not have.
 ---@param snapshots raft.Snapshots
 ---@param snapshot raft.Snapshot
 ---@return boolean

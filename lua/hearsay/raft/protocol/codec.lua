@@ -8,12 +8,13 @@
 -- A leader also writes entries whose command is false: to begin its term, to advance the group's
 -- time, or to change a setting. Only these entries have the last two elements:
 --
--- - `ties` selects how hearsay.raft.schedule orders operations that are due at the same time: by
---   "name" or by "call". "keep" leaves the rule unchanged. Any other value, or none, means "call".
--- - `version`, if present, is the new version of the group's data: see hearsay.raft.versions.
+-- - `ties` selects how hearsay.raft.machine.schedule orders operations that are due at the same
+--   time: by "name" or by "call". "keep" leaves the rule unchanged. Any other value, or none, means
+--   "call".
+-- - `version`, if present, is the group's new data version: see hearsay.raft.guards.versions.
 --
 -- A stored entry may lack its time, and a stored command its session, which then counts as 0. See
--- hearsay.raft.log_migration.
+-- hearsay.raft.protocol.log_migration.
 
 local json = require "hearsay.json"
 
@@ -21,7 +22,7 @@ local json = require "hearsay.json"
 
 ---@class raft.Command
 ---@field origin string The server whose client asked for the change.
----@field session integer Identifies the incarnation of that server: see hearsay.raft.sessions.
+---@field session integer The incarnation of that server: see hearsay.raft.machine.sessions.
 ---@field number integer The request's number within the session.
 ---@field floor integer All requests of the session with a lower number have ended.
 ---@field operation any The value that `apply` gets.
@@ -93,7 +94,7 @@ function codec.origin(entry)
 end
 
 ---@param entry raft.Entry
----@return integer? time_us the group's time: see hearsay.raft.clock
+---@return integer? time_us the group's time: see hearsay.raft.protocol.clock
 function codec.time_us(entry)
   return entry[3]
 end

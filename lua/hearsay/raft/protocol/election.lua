@@ -3,7 +3,7 @@
 -- A server that hears no leader for a random time first asks the others whether they would vote for
 -- it. Only if a majority would does it begin a new term, and ask for their votes. Otherwise a
 -- server that was cut off would return with a newer term, and depose a leader that works.
--- @module hearsay.raft.election
+-- @module hearsay.raft.protocol.election
 
 local background = require "hearsay.raft.protocol.background"
 local cluster = require "hearsay.internal.cluster"

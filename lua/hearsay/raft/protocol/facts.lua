@@ -2,8 +2,8 @@
 -- servers (figure 3 of the paper). A run fails if two servers call node.claim with the same subject
 -- and different values.
 --
--- Election Safety is claimed in hearsay.raft.server, and Log Matching in hearsay.raft.log. This
--- module covers Leader Completeness and, with hearsay.raft.agreement, State Machine Safety.
+-- Election Safety is claimed in hearsay.raft.server, and Log Matching in log.lua. This module
+-- covers Leader Completeness and, with hearsay.raft.guards.agreement, State Machine Safety.
 
 local cluster = require "hearsay.internal.cluster"
 local host = require "hearsay.host"
@@ -32,8 +32,8 @@ end
 
 --- Tells the simulator the last entry that this server has synced to disk. Call it only if this
 --- server's acks count toward a majority. Once the server has all its data (see
---- hearsay.raft.rejoin), this also tells the simulator that it may replace the server's log file.
---- The simulator injects the fault `new-disk` only after every server has allowed that.
+--- hearsay.raft.protocol.rejoin), this also tells the simulator that it may replace the server's
+--- log file. The simulator injects the fault `new-disk` only after every server has allowed that.
 ---@param server raft.Server
 ---@param term integer
 ---@param index integer

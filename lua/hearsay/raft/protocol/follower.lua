@@ -7,9 +7,9 @@
 -- contradict the state, the server stops using it, and asks for the leader's snapshot. But if the
 -- group has committed that state since this server started, the server ignores the leader instead.
 --
--- An outvoted server (hearsay.raft.verdict) also asks for the leader's snapshot. That snapshot must
--- cover its commit index, since an older one could replace entries that it has acked.
--- @module hearsay.raft.follower
+-- An outvoted server (hearsay.raft.guards.verdict) also asks for the leader's snapshot. That
+-- snapshot must cover its commit index, since an older one could replace entries that it has acked.
+-- @module hearsay.raft.protocol.follower
 
 local codec = require "hearsay.raft.protocol.codec"
 local errors = require "hearsay.errors"
@@ -125,7 +125,7 @@ function Follower:take(body)
   if not self:agrees(body) then
     return self:has_usable_part(body) and self:take_part(body)
   end
-  -- A sealed log (hearsay.raft.handover) still grows for this server's own requests.
+  -- A sealed log (hearsay.raft.protocol.handover) still grows for this server's own requests.
   local is_closed = server.is_sealed and not next(server.requests.open)
   local entries = is_closed and {} or body.entries
   local changed = server.log:merge(body.prev_index, entries)

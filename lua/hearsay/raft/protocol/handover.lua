@@ -1,6 +1,6 @@
 -- Leadership transfer (dissertation, section 3.10). A leader hands over to a follower when it is
--- about to stop, when its state is outvoted (hearsay.raft.verdict), or when it cannot write its
--- log. A log that cannot be written cannot be compacted either, so it would fill the leader's
+-- about to stop, when its state is outvoted (hearsay.raft.guards.verdict), or when it cannot write
+-- its log. A log that cannot be written cannot be compacted either, so it would fill the leader's
 -- memory.
 --
 -- The leader holds back new requests, and waits until a follower has its whole log. Then it sends
@@ -9,8 +9,8 @@
 -- takes over, the leader resumes its work.
 --
 -- When `hearsay live node` gets SIGTERM, it sends live_stop to the node. The node replies once
--- another server leads, it has taken a checkpoint (hearsay.raft.checkpoints), and the script has no
--- task or timer left that could still write. See live.program for the host's side.
+-- another server leads, it has taken a checkpoint (hearsay.raft.guards.checkpoints), and the script
+-- has no task or timer left that could still write. See live.program for the host's side.
 
 local background = require "hearsay.raft.protocol.background"
 local cluster = require "hearsay.internal.cluster"

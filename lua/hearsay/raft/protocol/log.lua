@@ -4,7 +4,8 @@
 --     index   1 .. snapshot.index           the snapshot
 --                base + 1 .. last           entries; base <= snapshot.index
 --
--- Entries have the same layout here as in messages: see hearsay.raft.codec. Index 0 has term 0.
+-- Entries have the same layout here as in messages: see hearsay.raft.protocol.codec.
+-- Index 0 has term 0.
 --
 -- With a disk, each change is also a record in a journal, which is read from the front after a
 -- restart. Records are durable once `sync` returns, so a server syncs before it answers. A crash
@@ -12,18 +13,18 @@
 --
 --     ["version", 3]                    of these records; it comes first
 --     ["term", term, vote]              the vote is false if there is none in that term
---     ["promise", {term, index}, true]  the vote barrier (hearsay.raft.rejoin), or false. The last
+--     ["promise", {term, index}, true]  the vote barrier (see rejoin.lua), or false. The last
 --                                       element is present if the log began as a copy
 --     ["entries", first, [entry, ..]]   replace all entries from `first` on
 --     ["kept", first, [entry, ..]]      repeats entries, so that older records can be dropped
 --     ["snapshot", index, term, {offset, size, time_us}]
 --                                       replaces the entries up to `index` (section 7). Its text
---                                       is in the same file: see hearsay.raft.snapshots
+--                                       is in the same file: see hearsay.raft.protocol.snapshots
 --
--- The same file has the records of hearsay.raft.history, membership, rescue, stamps and verdict.
+-- The same file has the records of membership.lua, stamps.lua and the guards.
 --
--- hearsay.raft.log_migration converts the records of older versions when the file is opened.
--- @module hearsay.raft.log
+-- log_migration.lua converts the records of older versions when the file is opened.
+-- @module hearsay.raft.protocol.log
 
 local clock = require "hearsay.raft.protocol.clock"
 local cluster = require "hearsay.internal.cluster"
@@ -48,7 +49,7 @@ local SPARE_BYTES = 512 << 10
 ---@class raft.Log
 ---@field term integer The current term.
 ---@field vote string|false The vote in that term.
----@field vote_barrier raft.Position|false See hearsay.raft.rejoin. It is false while joining.
+---@field vote_barrier raft.Position|false See hearsay.raft.protocol.rejoin. False while joining.
 ---@field is_copy? true The file began as a backup, or as another server's log.
 ---@field base integer The entries in memory begin after this index.
 ---@field snapshot raft.Snapshot The newest complete snapshot.
@@ -279,7 +280,7 @@ function Log:sync()
   end
 end
 
---- Whether the entries that this server commits are final: see hearsay.raft.membership.
+--- Whether the entries that this server commits are final: see hearsay.raft.protocol.membership.
 function Log:is_final()
   return not (self.membership and self.membership:may_return())
 end
@@ -292,7 +293,7 @@ function Log:set_term(term, vote)
   self.changes = self.changes + 1
 end
 
---- @tparam table|false barrier see hearsay.raft.rejoin
+--- @tparam table|false barrier see hearsay.raft.protocol.rejoin
 function Log:set_vote_barrier(barrier)
   self:record("promise", barrier, self.is_copy)
   self.changes = self.changes + 1
@@ -326,7 +327,7 @@ function Log:has(index, term, time_us)
   return not time_us or time_us == 0 or self:time_at(index) == time_us or self:time_at(index) == 0
 end
 
---- The entry at an index after the base: see hearsay.raft.codec.
+--- The entry at an index after the base: see hearsay.raft.protocol.codec.
 function Log:entry_at(index)
   return self.entries[index]
 end
@@ -445,7 +446,7 @@ function Log:reclaim(needed_bytes)
 end
 
 --- Makes a whole draft the snapshot, and drops old records of the journal.
--- @tparam table draft see hearsay.raft.snapshots
+-- @tparam table draft see hearsay.raft.protocol.snapshots
 -- @tparam[opt] table oldest the oldest snapshot that is still being sent
 function Log:compact(draft, oldest)
   local place = self:record("version", VERSION)

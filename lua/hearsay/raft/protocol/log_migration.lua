@@ -1,8 +1,8 @@
--- Migrates the records of raft.log to version 3, which hearsay.raft.log describes.
+-- Migrates the records of raft.log to version 3, which hearsay.raft.protocol.log describes.
 --
 -- Version 2, which releases up to 0.8.0 wrote, may lack the version record. A snapshot record has
--- the whole text in place of {offset, size, time_us}; hearsay.raft.snapshot_migration reads that
--- text. Version 1 has no version record, and differs from version 2 in four more ways:
+-- the whole text in place of {offset, size, time_us}; hearsay.raft.machine.snapshot_migration reads
+-- that text. Version 1 has no version record, and differs from version 2 in four more ways:
 --
 --     ["start", session]        is written at each start of the server
 --     ["term", term, null]      null, not false, stands for no vote

@@ -28,7 +28,7 @@ local KEY = "group"
 ---@field owner? string The id of the server that was started without a majority of its group, and
 ---  wrote this record.
 ---@field was_joining? boolean When that server was started without a majority of its group, it had
----  an empty or restored disk and could not vote yet (see hearsay.raft.rejoin).
+---  an empty or restored disk and could not vote yet (see hearsay.raft.protocol.rejoin).
 
 ---@class raft.Membership
 ---@field log raft.Log

@@ -1,7 +1,7 @@
 --- The messages between servers, and what each must have.
 --
 -- A server handles them only when another server sent them: a client that sends one gets error 12.
--- @module hearsay.raft.messages
+-- @module hearsay.raft.protocol.messages
 
 local brief = require "hearsay.brief"
 local cluster = require "hearsay.internal.cluster"
@@ -24,13 +24,13 @@ local fields = {
     term = "natural", is_trial = "boolean", last_index = "natural", last_term = "natural",
   },
   -- AppendEntries, and InstallSnapshot where it has a `part`. For `prev_time_us` see Log:has.
-  -- hearsay.raft.peer explains the reply.
+  -- hearsay.raft.protocol.peer explains the reply.
   --   reads     each [session, number], may be answered once `commit` is applied
   --   stamp     the leader's time
   --   echo      the stamp of the newest append whose answer it has
-  --   round_ms  see hearsay.raft.timing
+  --   round_ms  see hearsay.raft.protocol.timing
   --   stored    the last entry that the follower has confirmed
-  --   time_us   the group's time: see hearsay.raft.clock
+  --   time_us   the group's time: see hearsay.raft.protocol.clock
   raft_append = {
     term = "natural", prev_index = "natural", prev_term = "natural", entries = "array",
     commit = "natural", reads = "array?", part = "object?", stamp = "number?",
@@ -43,11 +43,11 @@ local fields = {
   raft_forward = { term = "natural", session = "natural", floor = "natural", requests = "array" },
   -- The leader of `term` will never append these requests.
   raft_refused = { term = "natural", session = "natural", numbers = "array" },
-  -- The leader of `term` asks a follower to stand for election: see hearsay.raft.handover.
+  -- The leader of `term` asks a follower to stand for election: see hearsay.raft.protocol.handover.
   raft_take_over = { term = "natural" },
-  -- The question of a server with an empty disk: see hearsay.raft.rejoin.
+  -- The question of a server with an empty disk: see hearsay.raft.protocol.rejoin.
   raft_survey = {},
-  -- Begins a comparison of states, or has the sender's hash: see hearsay.raft.comparison.
+  -- Begins a comparison of states, or has the sender's hash: see hearsay.raft.guards.comparison.
   raft_compare = {
     term = "natural", number = "natural", index = "natural", ids = "array", hash = "integer?",
     is_vote = "boolean?", vote = "integer?", script = "string?", standing = "string?",

@@ -47,7 +47,7 @@ local text_parts = require "hearsay.internal.text_parts"
 ---@field acked_round integer The latest round of heartbeats that the follower has acked. Acks with
 ---  `is_joining` do not count.
 ---@field is_joining boolean The follower has a new disk, so its acks do not count toward a
----  majority: see hearsay.raft.rejoin.
+---  majority: see hearsay.raft.protocol.rejoin.
 ---@field joining_at number The timestamp at which the last ack with `is_joining` arrived. Acks of
 ---  older appends may describe the follower's old disk.
 ---@field script_version integer The version of the follower's script, from its newest ack.

@@ -1,5 +1,5 @@
 -- Recovery of a server that starts without its log: with an empty disk, with no disk, or with a
--- copy of a log (hearsay.raft.stamps).
+-- copy of a log (hearsay.raft.protocol.stamps).
 --
 -- The problem. The Raft paper assumes that a server never loses its term, its vote or its log. We
 -- depart from the paper so that an operator can replace a disk and restart the node under the same
@@ -191,7 +191,7 @@ end
 ---@field best? string The peer with the most up-to-date log, among those that are not incomplete.
 
 -- Asks every peer for its term and last entry, and summarizes the replies. It also records the
--- lowest script version, which a new group starts with (see hearsay.raft.versions).
+-- lowest script version, which a new group starts with (see hearsay.raft.guards.versions).
 ---@param server raft.Server
 ---@return raft.Survey
 local function survey(server)

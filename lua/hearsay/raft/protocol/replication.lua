@@ -2,8 +2,8 @@
 --
 -- The requests of a `window` share one round: an append to each peer, with all new entries. The
 -- next round does not wait for the answers (dissertation, section 10.2). Without requests, rounds
--- are heartbeats. hearsay.raft.intake decides which requests are taken, and hearsay.raft.peer how
--- much each follower gets.
+-- are heartbeats. hearsay.raft.protocol.intake decides which requests are taken, and
+-- hearsay.raft.protocol.peer how much each follower gets.
 --
 --     leader                                  follower
 --       |-- append: entries, commit ------------>|   writes, syncs
@@ -15,7 +15,7 @@
 -- The answers also show that this server still leads. A read is up to date once a majority has
 -- answered an append that was sent after the read arrived (read index, dissertation, section 6.4).
 -- So reads need no entry in the log, and no clocks are compared.
--- @module hearsay.raft.replication
+-- @module hearsay.raft.protocol.replication
 
 local cluster = require "hearsay.internal.cluster"
 local codec = require "hearsay.raft.protocol.codec"

@@ -7,7 +7,7 @@
 -- A request goes at once to a new leader. It goes to the same leader again, after `retry` seconds
 -- and then ever later, until its entry or its confirmation has come back. The requests of one
 -- turn of the node share a message, or those of `gather` seconds.
--- @module hearsay.raft.requests
+-- @module hearsay.raft.protocol.requests
 
 local admission = require "hearsay.raft.protocol.admission"
 local codec = require "hearsay.raft.protocol.codec"
@@ -41,7 +41,7 @@ end
 function requests.start(server)
   local self = setmetatable({
     server = server,
-    session = new_session(), -- see hearsay.raft.sessions
+    session = new_session(), -- see hearsay.raft.machine.sessions
     last = 0, -- the number of the last request
     floor = 1, -- no request below this number is open
     open = {}, -- by number

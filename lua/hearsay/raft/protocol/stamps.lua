@@ -1,5 +1,5 @@
 -- Detects that raft.log is a copy: a backup, or the log of another server. Such a log may lack
--- votes and entries that the group relies on, so the server must rejoin (hearsay.raft.rejoin).
+-- votes and entries that the group relies on, so the server must rejoin (see rejoin.lua).
 --
 -- The server writes a rising number, the "stamp", first to raft.log and then to the small file
 -- raft.stamp. So its own log has the stamp of that file, or the next one after a crash. A log with

@@ -6,9 +6,10 @@ local RAFT, DURABLE = "challenges/lin_kv.lua", "challenges/lin_kv.lua durable=tr
 local GOSSIP, KAFKA = "challenges/broadcast_3d.lua", "challenges/kafka_5c.lua"
 local TXN = "challenges/txn_6c.lua -w txn-rw-register --consistency-models causal --converge"
 
-local ELECTION, FOLLOWER = "lua/hearsay/raft/election.lua", "lua/hearsay/raft/follower.lua"
-local LOG, REPLICATION = "lua/hearsay/raft/log.lua", "lua/hearsay/raft/replication.lua"
-local MACHINE, PEER = "lua/hearsay/raft/machine.lua", "lua/hearsay/raft/peer.lua"
+local PROTOCOL = "lua/hearsay/raft/protocol/"
+local ELECTION, FOLLOWER = PROTOCOL .. "election.lua", PROTOCOL .. "follower.lua"
+local LOG, REPLICATION = PROTOCOL .. "log.lua", PROTOCOL .. "replication.lua"
+local MACHINE, PEER = "lua/hearsay/raft/machine.lua", PROTOCOL .. "peer.lua"
 local LINK, OUTBOX = "lua/hearsay/gossip/link.lua", "lua/hearsay/outbox.lua"
 
 -- A thousand seeds do not always find these, so a miss does not fail `make test-planted-bugs`.
@@ -84,7 +85,7 @@ plant("r14 installs a stale snapshot", RAFT,
     "if body.part and self:received(body) < body.part.total then" })
 
 plant("r15 applies a retry twice", RAFT,
-  { "lua/hearsay/raft/sessions.lua", "or session.marks[number] then", "then" })
+  { "lua/hearsay/raft/machine/sessions.lua", "or session.marks[number] then", "then" })
 
 plant("r16 half is a quorum", RAFT,
   { "lua/hearsay/raft/server.lua", "#cluster.ids // 2 + 1", "(#cluster.ids + 1) // 2" })

@@ -101,7 +101,8 @@ describe("a Raft snapshot of version 2", function()
     end
     local function note(_, value) table.insert(calls, value) end
     local state = { is_map = is_map, clear = note, add = note }
-    return host:require("hearsay.raft.machine.snapshot_text").read(snapshots, snapshot, state), calls
+    local snapshot_text = host:require("hearsay.raft.machine.snapshot_text")
+    return snapshot_text.read(snapshots, snapshot, state), calls
   end
 
   it("has one part, whatever the size of its pieces", function()

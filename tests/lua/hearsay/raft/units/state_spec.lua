@@ -14,7 +14,7 @@ describe("Raft's sessions", function()
   end
 
   it("invariant 7: take a request once, and none below the floor, also after a save", function()
-    local sessions = module("sessions")
+    local sessions = module("machine.sessions")
     local all = sessions.new()
     assert.same({ true, false, true, false, true }, { apply(all, 2, 7, 1), apply(all, 2, 7, 1),
       apply(all, 2, 7, 4, 3), apply(all, 2, 7, 2), apply(all, 2, 8, 1) })
@@ -24,7 +24,7 @@ describe("Raft's sessions", function()
   end)
 
   it("save the numbers of a session in order", function()
-    local all = module("sessions").new()
+    local all = module("machine.sessions").new()
     for _, number in ipairs({ 900, 70, 5000, 31, 444 }) do
       apply(all, 1, 7, number)
     end
@@ -32,7 +32,7 @@ describe("Raft's sessions", function()
   end)
 
   it("keep a session until a later one has an entry in a term that is over", function()
-    local all = module("sessions").new()
+    local all = module("machine.sessions").new()
     apply(all, 1, 7, 1)
     apply(all, 2, 8, 1)
     apply(all, 2, 8, 2)
@@ -42,7 +42,7 @@ describe("Raft's sessions", function()
   end)
 
   it("drop the marks below the floor now and then, and no others", function()
-    local session = module("sessions").new():get("n1", 1, 5)
+    local session = module("machine.sessions").new():get("n1", 1, 5)
     for number = 1, 15 do
       session:mark(number, true)
     end
@@ -54,7 +54,7 @@ describe("Raft's sessions", function()
 
   it("drop the same ended sessions, whatever the order of their names", function()
     for first = 1, 2 do
-      local all = module("sessions").new()
+      local all = module("machine.sessions").new()
       apply(all, 1, first, 1)
       apply(all, 2, 3 - first, 1)
       apply(all, 3, 3, 1)
@@ -65,7 +65,7 @@ end)
 
 describe("Raft's schedule", function()
   it("gives operations in the order of their times, and then of their changes", function()
-    local schedule = module("schedule")
+    local schedule = module("machine.schedule")
     local own, expected, seed = schedule.new(), {}, 1
     for serial = 1, 300 do
       seed = (seed * 75 + 74) % 65537
@@ -94,7 +94,7 @@ describe("Raft's schedule", function()
   end)
 
   it("has a checksum of what is scheduled, and describes the last call", function()
-    local own = module("schedule").new()
+    local own = module("machine.schedule").new()
     own.checksum = 0
     own:set("a", 1000000, "1")
     own:set("b", 1000000, "1")
@@ -106,14 +106,14 @@ describe("Raft's schedule", function()
   end)
 
   it("orders a new operation after all saved ones of its time", function()
-    local own = module("schedule").new({ { "b", 1, 9, "1" }, { "c", 2, 1, "3" } })
+    local own = module("machine.schedule").new({ { "b", 1, 9, "1" }, { "c", 2, 1, "3" } })
     own:begin_change()
     own:set("a", 1, "2")
     assert.same({ 1, 2, 3 }, { own:take(2), own:take(2), own:take(2) })
   end)
 
   it("keeps an operation that it cannot decode, and raises", function()
-    local own = module("schedule").new()
+    local own = module("machine.schedule").new()
     own:set("a", 1, "[")
     assert.has_error(function() own:take(1) end)
     assert.equal(1, own:next_us())
@@ -262,7 +262,7 @@ describe("the text of Raft's state", function()
 
   it("is copied up to a limit, and restored, also if `save` returns nothing", function()
     local saved, loaded = { 1 }, {}
-    local state = module("state").new({ save = function() return saved end,
+    local state = module("machine.state").new({ save = function() return saved end,
       load = function(value) table.insert(loaded, value or "nil") end })
     assert.is_nil(state:copy(3))
     state:restore(state:copy(4))
@@ -273,7 +273,7 @@ describe("the text of Raft's state", function()
 
   it("has an exact hash of the tables that `save` passes on, down to some depth", function()
     local function digest(save)
-      return { module("state").new({ save = save, load = print }):exact_digest({ "[]" }) }
+      return { module("machine.state").new({ save = save, load = print }):exact_digest({ "[]" }) }
     end
     local a, b = { 1, 2 }, { 2, 1 }
     local function wrapped(list) return digest(function() return { n = 1, x = list } end) end
@@ -328,11 +328,11 @@ describe("Raft's hashes", function()
 
   it("are the same in all releases, since servers compare them", function()
     assert.equal(0x43664e871837e039,
-      module("state").new({}):hash('{"a b":[1,1.5,null,true,false,"c d",{"e":"[2]"}]}'))
+      module("machine.state").new({}):hash('{"a b":[1,1.5,null,true,false,"c d",{"e":"[2]"}]}'))
   end)
 
   it("of a pair mix all bits", function()
-    assert.equal(0xe17515278a88dfaa, module("hashes").pair(1, 2))
+    assert.equal(0xe17515278a88dfaa, module("machine.hashes").pair(1, 2))
   end)
 
   it("of parts add up, however a state is split", function()
@@ -350,12 +350,13 @@ describe("Raft's hashes", function()
 
   it("refuse a text that is not JSON", function()
     for _, text in ipairs({ "", "{a", "[1,", '"a', "nul", "1 2", "-", ("["):rep(5000) }) do
-      assert.error_matches(function() module("state").new({}):hash(text) end, "cannot hash")
+      local state = module("machine.state").new({})
+      assert.error_matches(function() state:hash(text) end, "cannot hash")
     end
   end)
 
   it("of a map's value are those of what a snapshot gives back", function()
-    local stored = module("hashes").stored
+    local stored = module("machine.hashes").stored
     assert.equal(stored(5), stored(json.raw("5")))
     assert.equal(stored('{"a":1,"b":2}'), stored('{"b":2, "a":1}'))
     local space = (" "):rep(64 << 10) -- so long a string is not decoded
@@ -365,7 +366,7 @@ describe("Raft's hashes", function()
       assert.are_not.equal(stored(a), stored(b))
     end
     assert.equal("integer", math.type(stored({})))
-    assert.is_nil(module("hashes").exact("{"))
+    assert.is_nil(module("machine.hashes").exact("{"))
     assert.same({ stored({ 1 }), stored({ 1 }) }, { stored({ print }), stored(io.stdout) })
   end)
 end)

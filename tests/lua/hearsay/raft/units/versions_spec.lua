@@ -117,7 +117,8 @@ describe("a Raft server with a version", function()
     local machine, pieces = commit(host, 2).server.machine, { "text" }
     function host.calls.next_slice(is_bulk) table.insert(slices, is_bulk or false) end
     machine.versions:check_disk()
-    host:require("hearsay.raft.guards.copies").write("a 1", function() return table.remove(pieces) end)
+    local copies = host:require("hearsay.raft.guards.copies")
+    copies.write("a 1", function() return table.remove(pieces) end)
     machine:upgrade(3, 1, 1, 2)
     assert.same({ false, false, false, true }, slices)
   end)
