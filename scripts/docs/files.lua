@@ -63,7 +63,7 @@ end
 --- The other internal modules. A C file is internal unless its first comment has @module.
 files.internal = {
   "brief", "codes", "digest", "dispatch", "kafka.gaps", "malformed", "take_options",
-  "raft.machine", "raft.progress", "raft.server", "raft.status", "raft.watchers",
+  "raft.guards", "raft.machine", "raft.progress", "raft.server", "raft.status", "raft.watchers",
   "crdt.changes", "crdt.delta", "crdt.elements", "crdt.names", "crdt.replica", "crdt.states",
   "crdt.storage", "crdt.write_time",
   "gossip.graph", "gossip.mismatch", "gossip.policies", "gossip.reconcile",

@@ -6,8 +6,8 @@ local replication = require "hearsay.raft.protocol.replication"
 
 local new = replication.new
 
-function replication.new(server)
-  local self = new(server)
+function replication.new(...)
+  local self = new(...)
   self.first = 0
   function self.start()
     self:plan(0)

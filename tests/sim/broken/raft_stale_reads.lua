@@ -5,8 +5,8 @@ local replication = require "hearsay.raft.protocol.replication"
 
 local new = replication.new
 
-function replication.new(server)
-  local self = new(server)
+function replication.new(...)
+  local self = new(...)
   local reached = self.reached
   function self.reached(_, field, own)
     return field == "match" and reached(self, field, own) or own

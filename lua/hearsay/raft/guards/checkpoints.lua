@@ -17,6 +17,7 @@ local CREDIT = 60 -- checkpoints may use the budget of this many seconds in adva
 
 ---@class raft.Checkpoints
 ---@field server raft.Server
+---@field guards raft.Guards
 ---@field changed integer The state has not changed since the entry at this index.
 ---@field polled integer The value of `changed` at the last poll.
 ---@field inherited integer An earlier script may have applied the entries up to this index. They
@@ -28,22 +29,24 @@ Checkpoints.__index = Checkpoints
 local checkpoints = {}
 
 ---@param server raft.Server
+---@param guards raft.Guards
 ---@return raft.Checkpoints
-function checkpoints.new(server)
-  local history = server.log.history
+function checkpoints.new(server, guards)
+  local history = guards.history
   local is_new_script = history and (history.scripts.current or history.script) ~= history.script
-  return setmetatable({ server = server, changed = 0, polled = 0, paid_at = node.now(),
+  return setmetatable({ server = server, guards = guards, changed = 0, polled = 0,
+    paid_at = node.now(),
     inherited = history and is_new_script and history.inherited or 0 }, Checkpoints)
 end
 
 -- Whether the last snapshot and the log may hold data that the state has lost. A checkpoint would
 -- then make the loss permanent.
----@param server raft.Server
+---@param guards raft.Guards
+---@param snapshot raft.Snapshot
 ---@return boolean
-local function is_in_doubt(server)
-  local log = server.log
-  return log.history.doubt ~= nil or log.rescue:has_altered(log.snapshot.index)
-    or server.machine.verdict.is_outvoted or next(startup.unfinished_inits) ~= nil
+local function is_in_doubt(guards, snapshot)
+  return guards.history.doubt ~= nil or guards.rescue:has_altered(snapshot.index)
+    or guards.verdict.is_outvoted or next(startup.unfinished_inits) ~= nil
 end
 
 --- Whether the state has changes that the snapshot lacks, and is fit to be saved.
@@ -51,9 +54,9 @@ end
 function Checkpoints:is_needed()
   local log, machine = self.server.log, self.server.machine
   local changed = math.min(self.changed, machine.applied) -- a leader's snapshot may be older
-  return log.history and changed > math.max(log.snapshot.index, self.inherited)
+  return self.guards.history and changed > math.max(log.snapshot.index, self.inherited)
     and machine:is_usable() and machine.failed_saves == 0 and not log.failure and log:is_final()
-    and not is_in_doubt(self.server)
+    and not is_in_doubt(self.guards, log.snapshot)
 end
 
 --- Whether the budget allows a checkpoint now.

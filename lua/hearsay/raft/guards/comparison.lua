@@ -36,6 +36,7 @@ local PAUSE = 0.001 -- seconds between two steps
 
 ---@class raft.Comparison
 ---@field server raft.Server
+---@field guards raft.Guards
 ---@field name raft.ComparisonName The newest comparison that this server has heard of.
 ---@field began number The time when this server first heard of that comparison.
 ---@field ballots table<string, raft.Ballot> The ballots received for that comparison, by server.
@@ -59,12 +60,13 @@ Comparison.__index = Comparison
 local comparison = {}
 
 ---@param server raft.Server
+---@param guards raft.Guards
 ---@return raft.Comparison
-function comparison.start(server)
-  local history = server.log.history
-  local self = setmetatable({ server = server, name = { term = 0, number = 0, index = 0, ids = {} },
-    began = node.now(), ballots = {}, index = false, bytes = 0, disputed = {},
-    script = history and history.script or nil, is_mixed = false,
+function comparison.start(server, guards)
+  local history = guards.history
+  local self = setmetatable({ server = server, guards = guards, began = node.now(),
+    name = { term = 0, number = 0, index = 0, ids = {} }, ballots = {}, index = false, bytes = 0,
+    disputed = {}, script = history and history.script or nil, is_mixed = false,
     is_untested = history and server.log.term > 0, has_failed = false }, Comparison)
   messages.on("raft_compare", function(id, body) self:take(id, body) end)
   return self
@@ -91,7 +93,7 @@ function Comparison:take(id, body)
   if body.hash and body.term == self.name.term and body.number == self.name.number then
     self.ballots[id] = body
     self.is_mixed = self.is_mixed or body.script ~= nil and body.script ~= own_script(self)
-    machine.verdict:judge(self.name, self.ballots)
+    self.guards.verdict:judge(self.name, self.ballots)
   end
   if is_new then
     machine:advance()
@@ -101,7 +103,7 @@ end
 --- Call this when a leader's snapshot replaces the state, before the verdict changes. Only the
 --- first repair is tested early, so that a cache in the state cannot cause a repair each second.
 function Comparison:note_new_state()
-  local verdict = self.server.machine.verdict
+  local verdict = self.guards.verdict
   self.ballots[node.id] = nil
   if verdict.is_outvoted then
     self.is_untested = not verdict.was_repaired
@@ -114,7 +116,7 @@ end
 --- scripts are applying new entries.
 ---@return boolean
 function Comparison:wants_vote()
-  return self.is_untested or self.server.machine.verdict.is_outvoted
+  return self.is_untested or self.guards.verdict.is_outvoted
     or self.is_mixed and self.server.commit > self.name.index
 end
 
@@ -128,7 +130,7 @@ local function broadcast(self, name, ballot)
     body.hash, body.vote = ballot.hash, ballot.vote
   end
   if ballot and (name.is_vote or self.server.log.journal) then
-    body.script, body.standing = own_script(self), self.server.machine.verdict.standing
+    body.script, body.standing = own_script(self), self.guards.verdict.standing
   end
   for _, id in ipairs(name.ids) do
     if id ~= node.id then
@@ -199,10 +201,10 @@ end
 
 -- Whether the script's `load` has converted the data to a version that the group has yet to reach.
 -- The state then differs on purpose, so the server abstains from votes.
----@param server raft.Server
+---@param guards raft.Guards
 ---@return boolean
-local function is_converted(server)
-  local rescue, versions = server.log.rescue, server.machine.versions
+local function is_converted(guards)
+  local rescue, versions = guards.rescue, guards.versions
   return rescue ~= nil and versions.own > versions.group and rescue:alters_data()
 end
 
@@ -226,7 +228,7 @@ function Comparison:run()
   local _ <close> = setmetatable({}, { __close = function() machine.reader = false end })
   machine.reader = true
   local shortages = host.shortages()
-  local ok, ballot = pcall(hash_state, self, name.is_vote and not is_converted(self.server))
+  local ok, ballot = pcall(hash_state, self, name.is_vote and not is_converted(self.guards))
   machine.reader = false
   if ok and ballot then
     broadcast(self, name, ballot)

@@ -74,7 +74,7 @@ end
 ---@return fun(): string?
 local function state_pieces(machine)
   local next_line, offset = machine.state:lines(), 0
-  local line = ('{"version":%d}\n'):format(machine.versions.group) ---@type string?
+  local line = ('{"version":%d}\n'):format(machine.guards.versions.group) ---@type string?
   return function()
     if offset == #line then
       line, offset = next_line(), 0

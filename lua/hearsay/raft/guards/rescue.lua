@@ -60,6 +60,7 @@ local MAX_DECODED = 1 << 20
 
 ---@class raft.Rescue
 ---@field log raft.Log
+---@field script string The hash of the running script.
 ---@field checked raft.Checked
 ---@field stored string `checked` in JSON, as it was read from the journal or last written to it.
 ---@field first_index integer The index of the snapshot that was on the disk at the start.
@@ -72,18 +73,19 @@ local rescue = {}
 
 --- Reads the outcome of the last check from the journal.
 ---@param log raft.Log the log of a durable server
+---@param script string the hash of the running script
 ---@return raft.Rescue
-function rescue.read(log)
+function rescue.read(log, script)
   local journal = assert(log.journal)
   local last = journal:last(KEY)
   local checked = last and journal:entries(KEY, last, 1)[1][2] or {}
-  if checked.script ~= assert(log.history).script then
+  if checked.script ~= script then
     checked.altered, checked.is_inexact = nil, nil
   end
   -- The journal keeps those two fields until this script has passed a check. If it is refused, the
   -- previous script needs them again.
-  return setmetatable({ log = log, checked = checked, stored = json.encode(checked, true),
-    first_index = log.snapshot.index }, Rescue)
+  return setmetatable({ log = log, script = script, checked = checked,
+    stored = json.encode(checked, true), first_index = log.snapshot.index }, Rescue)
 end
 
 ---@param change raft.Change
@@ -233,7 +235,7 @@ local function refuse(machine, field)
   local why = ("does not serve, since a script changed the data of snapshot %d when it loaded "
     .. "it%s. Run the script that wrote the snapshot (after a rollback, the newer one), or raise "
     .. "`version` above %d"):format(log.snapshot.index,
-    field and ", in the field " .. brief(field) or "", machine.versions.group)
+    field and ", in the field " .. brief(field) or "", machine.guards.versions.group)
   node.log("hearsay: warning raft: this node %s", why)
   machine:halt(why)
 end
@@ -246,7 +248,7 @@ end
 ---@param goes_on? fun(): boolean returns false if the load was abandoned; see snapshot_text.read
 function Rescue:check(machine, writer, goes_on)
   local log, checked, state = self.log, self.checked, machine.state
-  local index, script = log.snapshot.index, assert(log.history).script
+  local index, script = log.snapshot.index, self.script
   if checked.index == index and checked.script == script then
     return
   end
@@ -260,7 +262,7 @@ function Rescue:check(machine, writer, goes_on)
     ok, has_changed = pcall(differs, log, state, goes_on)
   end
   local must_keep = ok and has_changed == "surely" and writer ~= nil
-    and (is_own or machine.versions.own <= machine.versions.group)
+    and (is_own or machine.guards.versions.own <= machine.guards.versions.group)
   local defaults = checked.defaults
   local droppable = defaults and defaults.script == script and not is_own and defaults.values or nil
   local outcome = { has_lost = false } ---@type raft.Losses

@@ -29,6 +29,7 @@ local PATIENCE = 10 -- seconds after startup for which we wait for setup work th
 
 ---@class raft.Setup
 ---@field server raft.Server
+---@field history raft.History|false
 ---@field deadline number The time, PATIENCE seconds after startup, when we stop waiting for setup
 ---  work that may never end.
 ---@field began_empty boolean The server started in term 0, with no data from an earlier
@@ -41,9 +42,10 @@ Setup.__index = Setup
 local setup = {}
 
 ---@param server raft.Server
+---@param history raft.History|false
 ---@return raft.Setup
-function setup.new(server)
-  return setmetatable({ server = server, deadline = node.now() + PATIENCE,
+function setup.new(server, history)
+  return setmetatable({ server = server, history = history, deadline = node.now() + PATIENCE,
     began_empty = server.term == 0, askers = {}, index = 0 }, Setup)
 end
 
@@ -62,7 +64,7 @@ end
 ---@param index integer
 ---@return boolean
 function Setup:may_explain(index)
-  local history, is_early = self.server.log.history, node.now() < self.deadline
+  local history, is_early = self.history, node.now() < self.deadline
   if history and index <= history.applied then -- this server has applied the entry before
     return next(startup.unfinished_inits) ~= nil or is_early and not background.is_idle()
   elseif is_early and not is_founder(self) and self.server.machine:can_retry() then
@@ -82,7 +84,7 @@ end
 ---@param why string the message of the last error
 ---@return boolean has_stopped
 function Setup:hold(index, count, why)
-  local server, history = self.server, self.server.log.history
+  local server, history = self.server, self.history
   local is_new = count > (history and history.errors[index] or 0)
   -- `server.follower` is nil during the replay at init, which runs only after the setup has ended.
   if not (is_new and server.follower and self:may_explain(index)) then
@@ -107,7 +109,7 @@ end
 --- because that would skip the entry.
 ---@return boolean?
 function Setup:delays_replay()
-  local machine, history = self.server.machine, self.server.log.history
+  local machine, history = self.server.machine, self.history
   return history and self.index > machine.applied and machine:has_replay()
     and history:is_new_to_script(self.index)
 end

@@ -37,6 +37,7 @@ local POLL = 0.005 -- seconds between two checks while a request waits for a rep
 
 ---@class raft.Verdict
 ---@field server raft.Server
+---@field guards raft.Guards
 ---@field standing? raft.Standing It is nil while the state is this server's own, and undisputed.
 ---@field is_outvoted boolean Whether `standing` is "outvoted".
 ---@field sources table<string, boolean> The servers whose state may replace an outvoted state.
@@ -49,13 +50,15 @@ Verdict.__index = Verdict
 local verdict = {}
 
 ---@param server raft.Server
+---@param guards raft.Guards
 ---@return raft.Verdict
-function verdict.new(server)
+function verdict.new(server, guards)
   local journal = server.log.journal
   local last = journal and cluster.peers[1] and journal:last(KEY)
   local standing = last and assert(journal):entries(KEY, last, 1)[1][2] or nil
-  return setmetatable({ server = server, standing = standing, is_outvoted = standing == "outvoted",
-    sources = {}, was_repaired = false, blames_script = false, has_backup = false }, Verdict)
+  return setmetatable({ server = server, guards = guards, standing = standing,
+    is_outvoted = standing == "outvoted", sources = {}, was_repaired = false, blames_script = false,
+    has_backup = false }, Verdict)
 end
 
 -- Changes the standing. Raises if the journal refuses the record, but changes it even then.
@@ -138,7 +141,7 @@ local function is_excused(self, ballots, majority)
       return false
     end
   end
-  local rescue = self.server.log.rescue
+  local rescue = self.guards.rescue
   return rescue ~= nil and rescue:is_inexact()
 end
 
@@ -211,7 +214,7 @@ end
 
 --- Call this once the log has a leader's snapshot, and the machine has begun to load it.
 function Verdict:after_install()
-  self.server.machine.comparison:note_new_state()
+  self.guards.comparison:note_new_state()
   if self.is_outvoted then
     self.was_repaired = true
     pcall(set, self, "unconfirmed")

@@ -13,6 +13,7 @@ local snapshot_text = require "hearsay.raft.machine.snapshot_text"
 
 ---@class raft.Versions
 ---@field server raft.Server
+---@field history raft.History|false
 ---@field own integer The script's version.
 ---@field group integer The version of this server's state.
 ---@field first integer The lowest script version among this server and the peers that it has
@@ -24,10 +25,12 @@ Versions.__index = Versions
 local versions = {}
 
 ---@param server raft.Server
+---@param history raft.History|false
 ---@return raft.Versions
-function versions.new(server)
+function versions.new(server, history)
   local own = server.options.version or 0
-  return setmetatable({ server = server, own = own, group = 0, first = own, copied = 0 }, Versions)
+  return setmetatable({ server = server, history = history, own = own, group = 0, first = own,
+    copied = 0 }, Versions)
 end
 
 --- Returns an error message if data of this version is too new for the script, and otherwise nil.
@@ -44,7 +47,7 @@ end
 function Versions:check_disk()
   local log = self.server.log
   local version = snapshot_text.version(log)
-  for index = log.snapshot.index + 1, log.history and log.history.applied or 0 do
+  for index = log.snapshot.index + 1, self.history and self.history.applied or 0 do
     host.next_slice()
     version = codec.version(log:entry_at(index)) or version
   end
@@ -129,7 +132,7 @@ end
 ---@param version integer
 ---@return boolean may_apply
 function Versions:prepare(index, version)
-  local history, why = self.server.log.history, self:why_too_new(version)
+  local history, why = self.history, self:why_too_new(version)
   if why then
     self.server.machine:halt("has stopped, since " .. why)
     return false

@@ -7,7 +7,7 @@
 -- contradict the state, the server stops using it, and asks for the leader's snapshot. But if the
 -- group has committed that state since this server started, the server ignores the leader instead.
 --
--- An outvoted server (hearsay.raft.guards.verdict) also asks for the leader's snapshot. That
+-- An outvoted server (see hearsay.raft.guards) also asks for the leader's snapshot. That
 -- snapshot must cover its commit index, since an older one could replace entries that it has acked.
 -- @module hearsay.raft.protocol.follower
 
@@ -31,9 +31,11 @@ local follower = {}
 
 --- Answers leaders.
 -- @tparam table server see hearsay.raft.server
-function follower.start(server)
+-- @tparam table guards see hearsay.raft.guards
+function follower.start(server, guards)
   local self = setmetatable({
     server = server,
+    guards = guards,
     leader_commit = 0,
     term = nil, -- of the leader that the other fields are about
     match = nil, -- the logs are known to agree up to here
@@ -168,8 +170,7 @@ function Follower:accept_leader(id, body)
     self.term, self.match, self.draft, self.early = body.term, nil, nil, {}
     self.leader_commit, self.snapshot_from = 0, nil
   end
-  local verdict = server.machine.verdict
-  if verdict.is_outvoted and not self.snapshot_from and verdict:wants_state_of(id) then
+  if not self.snapshot_from and self.guards:wants_state_of(id) then
     self.snapshot_from, self.match, self.draft = math.max(1, server.commit), nil, nil
   end
   if body.stamp then
@@ -200,10 +201,10 @@ end
 -- Returns the ack of an append, once all that it confirms is on disk.
 function Follower:ack(body)
   local server = self.server
-  local reply = { type = "raft_appended", version = VERSION,
-    script_version = server.machine.setup:ready_version(),
+  local script_version, wants_vote = self.guards:ack_fields()
+  local reply = { type = "raft_appended", version = VERSION, script_version = script_version,
     is_joining = not server.log.vote_barrier or nil }
-  if server.machine.comparison:wants_vote() then
+  if wants_vote then
     reply.wants_vote = true
   end
   if self.snapshot_from and not self:has_usable_part(body) then
@@ -230,13 +231,7 @@ function Follower:on_append(id, body)
   if body.term < server.term then
     return { type = "raft_appended", term = server.term } -- a newer term ended its leadership
   end
-  if body.part then
-    server.machine:replay() -- before the snapshot hides the entries
-    if server.machine.setup:delays_replay() then
-      return
-    end
-  end
-  if body.term == self.ignored_term or server.log.history and server.log.history.refusal then
+  if not self.guards:may_follow(body.part ~= nil) or body.term == self.ignored_term then
     return
   end
   self:accept_leader(id, body)

@@ -110,8 +110,9 @@ end
 -- A dispensable server "seals" its log: it takes no more entries. So its last checkpoint has every
 -- entry that it has acked, and if all servers stop, a majority has saved each acknowledged change.
 ---@param server raft.Server
-local function leave(server)
-  local checkpoints, log = server.machine.checkpoints, server.log
+---@param guards raft.Guards
+local function leave(server, guards)
+  local log = server.log
   local last, has_saved = log:last(), not log.journal
   while true do
     local may_end = is_dispensable(server)
@@ -128,9 +129,7 @@ local function leave(server)
     else
       node.sleep(POLL)
       local is_due = not has_saved and has_applied(server, last) and not server.machine.reader
-      if is_due or checkpoints:is_affordable() then
-        pcall(checkpoints.take, checkpoints) -- the log still has the changes if this fails
-      end
+      guards:try_checkpoint(is_due)
       has_saved = has_saved or is_due
     end
   end
@@ -161,7 +160,7 @@ local function should_give_up(replication)
   if replication.server.log.failure then
     return can_be_replaced(replication)
   end
-  return replication.server.machine.verdict.is_outvoted
+  return replication.guards:is_outvoted()
 end
 
 -- Keeps trying to transfer the leadership while this leader should give it up. After asking each
@@ -216,12 +215,13 @@ end
 --- skips the live_stop handler if the server has neither peers nor a disk, or if live_stop already
 --- has a handler.
 ---@param server raft.Server
-function handover.start(server)
+---@param guards raft.Guards
+function handover.start(server, guards)
   local is_stopping = false
   messages.on("raft_take_over", function(id, body)
     local is_from_leader = body.term == server.term and id == server.leader
     local is_healthy = server.machine:is_usable() and not server.log.failure
-      and not server.machine.verdict.is_outvoted
+      and not guards:is_outvoted()
     local is_willing = is_from_leader and is_healthy and not is_stopping
       and server.election:may_stand()
     if is_willing then
@@ -238,7 +238,7 @@ function handover.start(server)
     -- process.
     node.after(0, function()
       host.will_retry()
-      leave(server)
+      leave(server, guards)
       node.reply(msg, { type = "live_stop_ok", needs_drain = has_other_senders() })
     end)
   end

@@ -31,12 +31,10 @@ local cluster = require "hearsay.internal.cluster"
 local codec = require "hearsay.raft.protocol.codec"
 local host = require "hearsay.host"
 local flow = require "hearsay.flow"
-local history = require "hearsay.raft.guards.history"
 local journals = require "hearsay.log"
 local json = require "hearsay.json"
 local membership = require "hearsay.raft.protocol.membership"
 local node = require "hearsay"
-local rescue = require "hearsay.raft.guards.rescue"
 local snapshots = require "hearsay.raft.protocol.snapshots"
 local stamps = require "hearsay.raft.protocol.stamps"
 
@@ -56,9 +54,8 @@ local SPARE_BYTES = 512 << 10
 ---@field snapshots raft.Snapshots The store of the snapshots' text.
 ---@field clock raft.Clock The group's time.
 ---@field journal? hearsay.log.log The file, if the server is durable.
----@field history raft.History|false Only a durable server has one.
+---@field guards raft.Guards They keep their own records in the journal.
 ---@field membership? raft.Membership Only a durable server has one.
----@field rescue? raft.Rescue Only a durable server has one.
 ---@field stamps? raft.Stamps Only a durable server has them.
 ---@field failure string|false Why the journal cannot be written.
 local Log = {}
@@ -176,10 +173,11 @@ end
 
 --- Reads what an earlier start of this server has written.
 -- @tparam boolean is_durable whether to use the disk
+-- @tparam table guards see hearsay.raft.guards
 -- @treturn log
 -- @raise when there is no disk, or the file is damaged or of a newer version; and as
 --   membership.read
-function log.open(is_durable)
+function log.open(is_durable, guards)
   local self = setmetatable({
     term = 0, vote = false, vote_barrier = nil,
     entries = {}, sizes = {}, -- by index; a size is the entry's bytes in a message
@@ -188,7 +186,7 @@ function log.open(is_durable)
     written = 0, -- the journal has the entries up to here
     snapshot = { index = 0, term = 0, time_us = 0, offset = 0, size = 0 },
     clock = clock.new(),
-    history = false,
+    guards = guards,
     version = false, -- of the last records
     records = 0, synced = -1, -- how many this run has written, and how many of them are durable
     changes = 0, -- counts this run's changes of the term, the vote and the entries
@@ -200,8 +198,8 @@ function log.open(is_durable)
     local journal = open_journal()
     old_snapshot = read_records(self, journal)
     self.journal = journal
-    self.history, self.membership = history.read(journal, self.top), membership.read(self)
-    self.rescue, self.stamps = rescue.read(self), stamps.open(journal)
+    guards:read_journal(self)
+    self.membership, self.stamps = membership.read(self), stamps.open(journal)
   end
   self.snapshots = snapshots.new(self.journal or journals.new())
   if self.version ~= VERSION then
@@ -392,9 +390,7 @@ function Log:merge(prev, entries)
     if index > self.snapshot.index
       and not self:has(index, codec.term(entry), codec.time_us(entry)) then
       node.sometimes(index <= self.top, "raft: a leader overwrites entries of a follower")
-      if self.history then
-        self.history:rewind(index - 1)
-      end
+      self.guards:before_overwrite(index - 1)
       truncate(self, index) -- first, so that memory never has an entry that the journal has lost
       self:record("entries", index, table.move(entries, i, #entries, 1, json.array()))
       self.changes = self.changes + 1
@@ -458,7 +454,7 @@ function Log:compact(draft, oldest)
   self.snapshots:drop_before(oldest or draft)
   if place then
     self.journal:retain(KEY, place)
-    self.history:drop_to(draft.index)
+    self.guards:after_compaction(draft.index)
     local _, bytes = self:last_within(draft.index + 1, math.huge, self.top)
     self:reclaim(bytes + draft.offset + draft.size - (oldest or draft).offset)
   end

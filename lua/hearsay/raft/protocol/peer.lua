@@ -217,7 +217,7 @@ function Peer:fill()
   if not self.snapshot and self.flow.sent < log.base then
     rewind(self, log.snapshot, 0)
   end
-  if self.snapshot and self.server.machine.verdict.is_outvoted then
+  if self.snapshot and self.replication.guards:is_outvoted() then
     return false -- the snapshot may have the outvoted state
   end
   local last = self.snapshot and self.snapshot.size or self.replication.released

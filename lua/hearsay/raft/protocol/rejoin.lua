@@ -63,6 +63,7 @@ local QUIET = 2 -- seconds before the node logs why it cannot join yet
 
 ---@class raft.Rejoin
 ---@field server raft.Server
+---@field guards raft.Guards
 ---@field is_asking boolean The server is asking its peers for their terms and last entries (a
 ---  "survey").
 ---@field has_warned boolean The warning that a majority has lost its data has been logged.
@@ -104,10 +105,11 @@ end
 --- term and last entry. If this server's own disk is empty, it starts to ask its peers when it
 --- first gets raft_survey, a vote request or an append, or at its first election timeout.
 ---@param server raft.Server
+---@param guards raft.Guards
 ---@return raft.Rejoin
-function rejoin.start(server)
-  local self = setmetatable({ server = server, is_asking = false, has_warned = false,
-    joined = node.condition() }, Rejoin)
+function rejoin.start(server, guards)
+  local self = setmetatable({ server = server, guards = guards, is_asking = false,
+    has_warned = false, joined = node.condition() }, Rejoin)
   messages.on("raft_survey", function()
     self:begin()
     local log = server.log
@@ -192,17 +194,17 @@ end
 
 -- Asks every peer for its term and last entry, and summarizes the replies. It also records the
 -- lowest script version, which a new group starts with (see hearsay.raft.guards.versions).
----@param server raft.Server
+---@param self raft.Rejoin
 ---@return raft.Survey
-local function survey(server)
-  local replies, versions = ask_all(server), server.machine.versions
+local function survey(self)
+  local replies = ask_all(self.server)
   local found = { term = 0, last = { term = 0, index = 0 }, incomplete = {} }
-  if not is_whole(server.rejoin) then
-    table.insert(found.incomplete, server.id)
+  if not is_whole(self) then
+    table.insert(found.incomplete, self.server.id)
   end
   for _, id in ipairs(cluster.peers) do
     local reply = replies[id]
-    versions.first = math.min(versions.first, reply.script_version or 0)
+    self.guards:note_peer_version(reply.script_version or 0)
     found.term = math.max(found.term, reply.term)
     if is_before(found.last, reply.last) then
       found.last = reply.last
@@ -240,9 +242,9 @@ local function join(self)
   local _ <close> = setmetatable({}, { __close = function() self.is_asking = false end })
   self.is_asking = true
   local server, began = self.server, node.now()
-  local found = survey(server)
+  local found = survey(self)
   if found.term > 0 then
-    found = survey(server)
+    found = survey(self)
   end
   while found.term > 0 and #found.incomplete >= server.quorum do
     if not self.has_warned and node.now() - began >= QUIET then
@@ -251,7 +253,7 @@ local function join(self)
     end
     self.waits_for = table.concat(found.incomplete, ", ") .. " have lost their data"
     node.sleep(server.options.election)
-    found = survey(server)
+    found = survey(self)
   end
   if found.term > 0 then
     server:see_term(found.term)

@@ -38,6 +38,7 @@ local MIN_TICK = 0.001 -- seconds between two such entries, if `window` is short
 
 ---@class raft.Replication
 ---@field server raft.Server
+---@field guards raft.Guards
 ---@field first integer The first entry of this term.
 ---@field match integer The leader's own log is on disk up to this index.
 ---@field round integer The number of the last round.
@@ -57,9 +58,11 @@ local replication = {}
 
 --- Begins to lead in the server's term.
 -- @tparam table server see hearsay.raft.server
-function replication.new(server)
+-- @tparam table guards see hearsay.raft.guards
+function replication.new(server, guards)
   local self = setmetatable({
     server = server,
+    guards = guards,
     first = server.log:last() + 1,
     match = 0,
     round = 0,
@@ -93,7 +96,7 @@ end
 
 --- Begins with an entry of its own term, because only that commits older entries (section 8).
 function Replication:start()
-  local version = self.server.machine.versions.first
+  local version = self.guards:first_version()
   self:append_own(nil, self.first == 1 and version > 0 and version or nil)
   self:plan(0)
 end
@@ -155,7 +158,7 @@ function Replication:run_round()
   end
   server.election:reset_timer()
   local ties = self:new_ties()
-  local version = server.options.version and server.machine.versions:due(self)
+  local version = server.options.version and self.guards:due_version(self)
   if not self.held and (ties or version or self:until_tick() == 0) then
     self:append_own(ties, version)
   end
@@ -174,7 +177,7 @@ function Replication:run_round()
     end
     self.match = math.max(self.match, last)
     self:count()
-    if server.machine.verdict.is_outvoted then
+    if self.guards:is_outvoted() then
       handover.give_up(self)
     end
   end

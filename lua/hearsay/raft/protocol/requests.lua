@@ -38,9 +38,11 @@ end
 
 --- Answers the messages about requests, as a leader and as a follower.
 -- @tparam table server see hearsay.raft.server
-function requests.start(server)
+-- @tparam table guards see hearsay.raft.guards
+function requests.start(server, guards)
   local self = setmetatable({
     server = server,
+    guards = guards,
     session = new_session(), -- see hearsay.raft.machine.sessions
     last = 0, -- the number of the last request
     floor = 1, -- no request below this number is open
@@ -131,7 +133,7 @@ end
 function Requests:is_readable(request)
   local machine = self.server.machine
   return request.index and request.index <= machine.applied and machine:is_usable()
-    and not machine.verdict.is_outvoted
+    and not self.guards:is_outvoted()
 end
 
 -- Forwards a request until it is done or its deadline has passed.
@@ -172,14 +174,8 @@ end
 function Requests:ask(operation, bytes)
   host.note_effect() -- this task may apply entries, which a full memory must not refuse
   local server, began = self.server, node.now()
-  local machine = server.machine
-  local trouble = machine:why_unavailable()
-  if trouble and machine.verdict.is_outvoted then
-    machine.verdict:await_repair(began + server.timing.request_timeout / 2)
-    trouble = machine:why_unavailable()
-  end
-  local may_wait = machine.setup:note_request()
-  if trouble and not may_wait then
+  local trouble = self.guards:why_refuse(began + server.timing.request_timeout / 2)
+  if trouble then
     return nil, errors.new("temporarily_unavailable", for_client(trouble))
   elseif not self.admission:has_room(bytes) then
     server.status:note_refusal()
@@ -316,7 +312,7 @@ function Requests:applied(command, result, err)
   local request = self:find(command)
   if not request then
     return
-  elseif self.server.machine.verdict.is_outvoted then
+  elseif self.guards:is_outvoted() then
     finish(request, nil,
       errors.new("timeout", "the change is in the log, but this node's result may be wrong"))
   else

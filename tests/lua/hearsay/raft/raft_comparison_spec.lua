@@ -121,7 +121,7 @@ describe("a state with `save` and `load`", function()
       node.on("fill", function() return group:change(1) and { type = "fill_ok" } end)
       node.on("sizes", function()
         return { type = "sizes_ok", saved = group.log.snapshot.size,
-          compared = group.machine.comparison.bytes }
+          compared = group.machine.guards.comparison.bytes }
       end)
     ]], { nodes = 2, strict = true })
     nodes:run(2)

@@ -102,6 +102,12 @@ function bench.disk_of(host)
   return json.encode(all, true)
 end
 
+-- Opens Raft's log without a server.
+function methods.open_log(host, is_durable)
+  local guards = host:require("hearsay.raft.guards").new()
+  return host:require("hearsay.raft.protocol.log").open(is_durable, guards)
+end
+
 -- The state in a copy of raft.rescue; nil if there is none.
 function methods.copy(host, key)
   local pieces = {}

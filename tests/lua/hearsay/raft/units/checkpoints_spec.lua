@@ -7,7 +7,7 @@ local commit = bench.commit
 local function start(earlier, script)
   local host, server = bench.start({ durable = true, election = 1e4 }, {
     stored = earlier and earlier.disk.stored, before = function(own) own.script = script end })
-  return host, server.machine.checkpoints
+  return host, server.machine.guards.checkpoints
 end
 
 local function saved(host)
@@ -69,8 +69,10 @@ describe("a Raft server takes a checkpoint", function()
   end)
 
   local OBSTACLES = {
-    ["a change may be lost"] = function(host) host.server.log.history.doubt = "a test" end,
-    ["it is outvoted"] = function(host) host.server.machine.verdict.is_outvoted = true end,
+    ["a change may be lost"] = function(host)
+      host.server.machine.guards.history.doubt = "a test"
+    end,
+    ["it is outvoted"] = function(host) host.server.machine.guards.verdict.is_outvoted = true end,
     ["the script's init runs"] = function(host) host.startup.unfinished_inits[1] = true end,
     ["its machine has stopped"] = function(host) host.server.machine:halt("stops") end,
     ["snapshots fail"] = function(host) host.server.machine.failed_saves = 1 end,

@@ -83,11 +83,11 @@ describe("a Raft replica in the simulator", function()
     commit(host, 9)
     assert.equal("1 4 8", indexes(host))
     host = replica({ save = function() return 1 end }, first)
-    host.server.machine.agreement.period = 4
+    host.server.machine.guards.agreement.period = 4
     commit(host, 6)
     assert.equal("4 5 6", indexes(host))
     host = replica({ save = function() return 1 end }, first)
-    host.server.machine.agreement.entries = 1 << 20
+    host.server.machine.guards.agreement.entries = 1 << 20
     commit(host, 64)
     assert.equal("1 32 64", indexes(host))
   end)
@@ -116,7 +116,7 @@ describe("a Raft replica in the simulator", function()
         table.insert(list, #saved)
         host.list = saved
       end }, before)
-      local agreement = host.server.machine.agreement
+      local agreement = host.server.machine.guards.agreement
       agreement.period, agreement.entries = 64, applied or 0
       host:append({ entries = entries(1, 1, 5) })
       host.node.peers = is_alone and {} or host.node.peers

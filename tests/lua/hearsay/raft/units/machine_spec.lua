@@ -188,7 +188,7 @@ describe("Raft's state machine", function()
     commit(host, entries(1, 1, 1))
     function host.calls.next_slice() slices = slices + 1 end
     assert.equal(3, slices_of(commit, host, entries(1, 2, 4)))
-    assert.equal(3, slices_of(host:require("hearsay.raft.protocol.log").open, true))
+    assert.equal(3, slices_of(host.open_log, host, true))
     local check = 11 -- reads the snapshot again, saves the state, and hashes both twice
     assert.equal(3 + check, slices_of(host.part, host, 5, bench.snapshot_text({})))
     assert.equal(3, slices_of(host.part, host, 6, '{"origins":{},"state":[]}\n'))

@@ -11,7 +11,7 @@ local function open(records)
     stored:append("raft", record)
   end
   local host = bench.host(3, stored)
-  return host:require("hearsay.raft.protocol.log").open(true), host
+  return host:open_log(true), host
 end
 
 local function text_of(log)
@@ -79,7 +79,7 @@ describe("Raft's log of version 2", function()
     local text = ("0123456789"):rep(300000)
     local _, host = open({ { "version", 2 }, { "term", 2, "n1" }, { "snapshot", 4, 1, text } })
     assert.same({ "version", 3 }, host.disk.stored:entries("raft", 0, 1)[1][2])
-    local log = bench.host(3, host.disk.stored):require("hearsay.raft.protocol.log").open(true)
+    local log = bench.host(3, host.disk.stored):open_log(true)
     assert.same({ 2, "n1", 4, true }, { log.term, log.vote, log:last(), text_of(log) == text })
   end)
 

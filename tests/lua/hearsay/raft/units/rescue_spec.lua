@@ -97,8 +97,8 @@ describe("A changed script that does not raise its version", function()
     local host = saving({ { 1, "b" }, { 2, "a" } }, commit(saving(before), 1), { version = false })
     assert.same({ 1, before, {} },
       { reported(host, "raft note"), host:copy("snapshot 1"), host.health, host.not_serving })
-    assert.same({ false }, { host.server.log.rescue:alters_data(),
-      host.server.log.rescue.checked.defaults })
+    assert.same({ false }, { host.server.machine.guards.rescue:alters_data(),
+      host.server.machine.guards.rescue.checked.defaults })
   end)
 end)
 
@@ -133,18 +133,19 @@ describe("A rollback of a script that has added a default", function()
     local OLD_SCRIPT = { script = json.encode(OLD, true) }
     local host = saving({ sum = 1, at = 5 }, with_limit(100), { version = false }, OLD_SCRIPT)
     assert.same({ OLD_SCRIPT.script },
-      { host.server.log.rescue.checked.defaults.script, host.not_serving })
+      { host.server.machine.guards.rescue.checked.defaults.script, host.not_serving })
   end)
 
   it("does not take what the newer script did for its own doing", function()
-    assert.is_false(restarted(OLD, deployed(WITH_LIMIT, OLD)).server.log.rescue:is_inexact())
-    assert.is_false(saving(NEW, saving(OLD, commit(saving(NEW), 1))).server.log.rescue
+    assert.is_false(restarted(OLD, deployed(WITH_LIMIT, OLD)).server.machine.guards.rescue
+      :is_inexact())
+    assert.is_false(saving(NEW, saving(OLD, commit(saving(NEW), 1))).server.machine.guards.rescue
       :alters_data())
   end)
 
   it("lets the newer script return after a refusal, and differ from the others again", function()
     local host = restarted(WITH_LIMIT, restarted({ sum = 1, fee = 0 }, with_limit(100)))
-    assert.same({ true }, { host.server.log.rescue:is_inexact(), host.not_serving })
+    assert.same({ true }, { host.server.machine.guards.rescue:is_inexact(), host.not_serving })
   end)
 end)
 
@@ -351,7 +352,7 @@ describe("A script of a higher version that changes the data of its Raft snapsho
   it("is not checked when it reloads the snapshot of its state", function()
     local host = commit(saving(NEW), 1)
     host:call(host.server.machine.load, host.server.machine)
-    assert.is_nil(host.server.log.rescue.checked.index)
+    assert.is_nil(host.server.machine.guards.rescue.checked.index)
   end)
 
   it("is checked at the snapshot's time, also while it writes a snapshot of its own", function()
@@ -359,7 +360,7 @@ describe("A script of a higher version that changes the data of its Raft snapsho
     host = saving(OLD, nil, { save = function() return { host.server:time() } end })
     host.server.machine.reader = true
     host:part(7, bench.snapshot_text({ 7 }))
-    assert.same({ 7 }, { host.server.log.rescue.checked.index, reported(host) })
+    assert.same({ 7 }, { host.server.machine.guards.rescue.checked.index, reported(host) })
   end)
 
   it("is not checked after a `load` that was abandoned", function()

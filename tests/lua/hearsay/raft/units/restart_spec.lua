@@ -135,7 +135,7 @@ describe("Raft's replay", function()
     local a = { script = "a", unknown = { [3] = "bad" } }
     local host = commit(start(nil, { script = "a" }), 3)
     host = commit(start(host, { script = "b", is_setting_up = true }), 1)
-    local history = host.server.log.history
+    local history = host.server.machine.guards.history
     history:save(1)
     assert.equal("a", history.scripts.current)
     assert.is_false(history:is_new_to_script(4))
@@ -190,7 +190,7 @@ describe("Raft's replay", function()
       assert.is_nil((host:part(9, bench.snapshot_text({ 9 }))))
       host:run(20)
       assert.matches("would lose a change: entry 2 ", host.not_serving)
-      assert.is_false(host.server.log.history:lacks(1))
+      assert.is_false(host.server.machine.guards.history:lacks(1))
       assert.same({ { 1 }, {} }, { host.list, host.sent })
       assert.same({ 1, 2, 3 }, start(host).list)
     end
@@ -207,7 +207,7 @@ describe("Raft's replay", function()
         host:part(9, bench.snapshot_text({ 9 }))
       end
       assert.same(is_setup and { 9 } or { 1 }, host.list)
-      assert.equal(is_setup, not host.server.log.history.refusal)
+      assert.equal(is_setup, not host.server.machine.guards.history.refusal)
     end
   end)
 
@@ -266,9 +266,9 @@ describe("Raft's replay", function()
     first:append({ entries = { { 1, false }, { 1, false }, { 1, false } }, commit = 3 })
     local host, server = start(first, { count = 1 })
     host.calls.next_slice = count
-    server.log.history:note(9, 1, "bad")
-    server.log.history:save(3)
-    server.commit, server.machine.applied, server.log.history.script = 0, 0, "another"
+    server.machine.guards.history:note(9, 1, "bad")
+    server.machine.guards.history:save(3)
+    server.commit, server.machine.applied, server.machine.guards.history.script = 0, 0, "another"
     server.machine:replay()
     server.log:append({ 2, false }, 1)
     server.log:is_final()
@@ -296,10 +296,10 @@ describe("Raft's replay", function()
   it("forgets the errors that a snapshot covers, and keeps the later ones", function()
     local setup = { snapshot = 3, unknown = { [1] = "bad", [3] = "bad", [4] = "bad" } }
     local host = commit(commit(start(nil, setup), 3), 4)
-    host.server.log.history:drop_to(3)
-    assert.same({ [4] = 1 }, host.server.log.history.errors)
+    host.server.machine.guards.history:drop_to(3)
+    assert.same({ [4] = 1 }, host.server.machine.guards.history.errors)
     host = start(host, setup)
-    assert.same({ { [4] = 1 }, {} }, { host.server.log.history.errors, host.errors })
+    assert.same({ { [4] = 1 }, {} }, { host.server.machine.guards.history.errors, host.errors })
   end)
 end)
 
@@ -347,7 +347,7 @@ describe("Raft's memory of its group", function()
 
   it("takes the group from the host if its log names none, and only then", function()
     local old = bench.host()
-    local log = old:require("hearsay.raft.protocol.log").open(true)
+    local log = old:open_log(true)
     log:set_term(1, false)
     log:merge(0, bench.entries(1, 1, 2))
     local host = start(old, { count = 1, earlier_count = 3 })

@@ -115,10 +115,11 @@ describe("a restored Raft follower", function()
     local host = restored(nil, 5)
     host:append(ENTRY)
     host:part(2, bench.snapshot_text({ 1, 2 }), 0, nil, 2)
-    assert.same({ 2, 1 }, { host.server.log.history.applied, host.disk.stored:count("scripts") })
+    assert.same({ 2, 1 },
+      { host.server.machine.guards.history.applied, host.disk.stored:count("scripts") })
     host = restored()
     host:append({ term = 2, prev_index = 2, prev_term = 1, entries = ENTRY.entries })
-    assert.equal(2, host.server.log.history.applied)
+    assert.equal(2, host.server.machine.guards.history.applied)
   end)
 
   it("keeps waiting if it cannot store a snapshot with the index of its own", function()

@@ -16,9 +16,9 @@ describe("Raft's wait for a script's setup", function()
       self.phase, loads = "loading", loads + 1
     end
     server = { term = term or 1, machine = machine, follower = { leader_commit = 1 },
-      log = { history = { applied = 2, errors = {} } }, options = { version = 4 },
+      options = { version = 4 },
       status = { progress = {}, check_service = function() checks = checks + 1 end } }
-    setup = host:require("hearsay.raft.guards.setup").new(server)
+    setup = host:require("hearsay.raft.guards.setup").new(server, { applied = 2, errors = {} })
     host.startup.unfinished_inits[coroutine.running()] = true
   end
   before_each(function() start() end)
@@ -41,7 +41,7 @@ describe("Raft's wait for a script's setup", function()
 
   it("is for a server that joins later, and not for one that founds its group", function()
     start(0)
-    server.log.history = nil
+    setup.history = nil
     assert.is_false(setup:may_explain(3))
     server.follower.leader_commit = 2
     assert.is_true(setup:may_explain(3))
@@ -55,7 +55,7 @@ describe("Raft's wait for a script's setup", function()
   end)
 
   it("stops the service only at a new error", function()
-    server.log.history.errors[2] = 1
+    setup.history.errors[2] = 1
     assert.same({ false, 0 }, { setup:hold(2, 1, "old"), checks })
     assert.same({ true, 1 }, { setup:hold(2, 2, "new"), checks })
   end)
@@ -63,7 +63,7 @@ describe("Raft's wait for a script's setup", function()
   it("delays a replay only before an entry of other scripts that the log still has", function()
     local has_replay, first_new = true, 2
     function machine.has_replay() return has_replay end
-    function server.log.history.is_new_to_script(_, index) return index >= first_new end
+    function setup.history.is_new_to_script(_, index) return index >= first_new end
     setup:hold(2, 1, "no table")
     machine.applied = 1
     assert.is_true(setup:delays_replay())
@@ -73,7 +73,7 @@ describe("Raft's wait for a script's setup", function()
     assert.is_false(setup:delays_replay())
     has_replay, machine.applied = true, 2
     assert.is_false(setup:delays_replay())
-    server.log.history, machine.applied = nil, 1
+    setup.history, machine.applied = nil, 1
     assert.is_nil(setup:delays_replay())
   end)
 
@@ -109,12 +109,12 @@ describe("Raft's wait for a script's setup", function()
   it("is polled by a real machine, which keeps such a request", function()
     host, server = bench.follower()
     local polls = 0
-    function server.machine.setup.poll() polls = polls + 1 end
+    function server.machine.guards.setup.poll() polls = polls + 1 end
     host:call(server.machine.poll, server.machine)
     assert.equal(1, polls)
     server.machine:stop("no table", 1)
     assert.is_true(host:read().is_done)
-    function server.machine.setup.note_request() return true end
+    function server.machine.guards.setup.note_request() return true end
     assert.is_nil(host:read().is_done)
   end)
 end)

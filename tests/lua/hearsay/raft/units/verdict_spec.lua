@@ -8,7 +8,7 @@ local follower, heartbeat, outvote, repair =
   votes.follower, votes.heartbeat, votes.outvote, votes.repair
 
 local function standing(host)
-  return host.server.machine.verdict.standing or "undisputed"
+  return host.server.machine.guards.verdict.standing or "undisputed"
 end
 
 local function restarted(host, count)
@@ -39,7 +39,7 @@ describe("a Raft server in a vote", function()
 
   it("wants no other state if it is in the majority", function()
     local host = follower()
-    local verdict = host.server.machine.verdict
+    local verdict = host.server.machine.guards.verdict
     votes.hold(host, { { SAME }, { 5 } })
     assert.same({ false }, { verdict:wants_state_of("n1"), verdict:why_unavailable() })
   end)
@@ -55,7 +55,7 @@ describe("a Raft server in a vote", function()
   it("is outvoted only with its own script's help if that script adds defaults", function()
     local function inexact(ballots)
       local host = follower(true, { count = #ballots + 1 })
-      host.server.log.rescue.checked.is_inexact = true
+      host.server.machine.guards.rescue.checked.is_inexact = true
       return after(ballots, host)
     end
     local OTHER = { 5, script = "other" }
@@ -107,7 +107,7 @@ describe("an outvoted Raft server", function()
     local host = follower()
     local read, change = host:read(), host:change("own")
     host:run(0.05)
-    outvote(host).server.machine.verdict.sources = {}
+    outvote(host).server.machine.guards.verdict.sources = {}
     host:append({ prev_index = 2, prev_term = 1, entries = { host:own_entry(1, 2, "own") },
       commit = 3, reads = { { host.server.requests.session, 1 } } })
     host:run(0.3)
@@ -169,8 +169,8 @@ describe("the repair of an outvoted Raft server", function()
     assert.same({ 2, 2, 0 }, { heartbeat(host).match, heartbeat(host).match, #host.copies })
     machine.reader = false
     host:call(function()
-      machine.verdict:wants_state_of("n1")
-      machine.verdict:wants_state_of("n1")
+      machine.guards.verdict:wants_state_of("n1")
+      machine.guards.verdict:wants_state_of("n1")
     end)
     assert.same({ { 1, 2 }, 1, 0 }, { host:copy("outvoted 2"),
       host:count('has the outvoted state, as "outvoted 2"'), host:count("cannot copy") })
@@ -181,7 +181,7 @@ describe("the repair of an outvoted Raft server", function()
 
   it("backs up no state that is no longer outvoted", function()
     local host = outvote(follower(true))
-    local verdict = host.server.machine.verdict
+    local verdict = host.server.machine.guards.verdict
     host:call(function()
       verdict:wants_state_of("n1")
       verdict:after_install()
@@ -192,7 +192,8 @@ describe("the repair of an outvoted Raft server", function()
   it("tells the host that it retries a backup for which memory is lacking", function()
     local host, is_retried = outvote(follower(true)), false
     function host.calls.will_retry() is_retried = true end
-    host:call(host.server.machine.verdict.wants_state_of, host.server.machine.verdict, "n1")
+    local verdict = host.server.machine.guards.verdict
+    host:call(verdict.wants_state_of, verdict, "n1")
     assert.is_true(is_retried)
   end)
 
@@ -288,7 +289,8 @@ describe("a Raft leader", function()
 
   it("sends entries, but no part of its snapshot, while it is outvoted", function()
     local host = asked(2, function(own)
-      own.server.machine.verdict.is_outvoted, own.server.replication.is_giving_up = true, true
+      own.server.machine.guards.verdict.is_outvoted = true
+      own.server.replication.is_giving_up = true
     end)
     host:forward(3, "change")
     host:run(0.05)

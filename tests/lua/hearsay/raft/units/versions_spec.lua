@@ -90,7 +90,7 @@ describe("a Raft server with a version", function()
   it("lets the simulator compare the state after an upgrade, unless that has failed", function()
     for count, upgrade in pairs({ [0] = error, [1] = type }) do
       local host = commit(bench.start({ version = 1, upgrade = upgrade }, bench.CHECKED), 1)
-      assert.equal(count, host.server.machine.agreement.entries)
+      assert.equal(count, host.server.machine.guards.agreement.entries)
     end
   end)
 
@@ -104,7 +104,7 @@ describe("a Raft server with a version", function()
 
   it("copies only the state right before the entry, and only once", function()
     local host = commit(start(3), 2)
-    local versions = host.server.machine.versions
+    local versions = host.server.machine.guards.versions
     for _, index in ipairs({ 4, 3, 3 }) do
       versions:prepare(index, 3)
     end
@@ -116,7 +116,7 @@ describe("a Raft server with a version", function()
     local host, slices = commit(start(3), 1), {}
     local machine, pieces = commit(host, 2).server.machine, { "text" }
     function host.calls.next_slice(is_bulk) table.insert(slices, is_bulk or false) end
-    machine.versions:check_disk()
+    machine.guards.versions:check_disk()
     local copies = host:require("hearsay.raft.guards.copies")
     copies.write("a 1", function() return table.remove(pieces) end)
     machine:upgrade(3, 1, 1, 2)
@@ -257,7 +257,7 @@ describe("a Raft leader with a newer script", function()
       for _ = 1, 4 do
         round(host, new, new)
       end
-      assert.same({ 0 }, { logged(host), host.server.machine.versions:describe_wait() })
+      assert.same({ 0 }, { logged(host), host.server.machine.guards.versions:describe_wait() })
     end
   end)
 
@@ -266,7 +266,7 @@ describe("a Raft leader with a newer script", function()
     local late = host:last_append("n1")
     round(host, {}, { script_version = 1, is_joining = true })
     host:ack(late, { script_version = 1 })
-    assert.matches("waits for n1 n2$", host.server.machine.versions:describe_wait())
+    assert.matches("waits for n1 n2$", host.server.machine.guards.versions:describe_wait())
   end)
 
   it("invariant 17: waits for a server that has just stopped, perhaps for a rollback", function()

@@ -7,7 +7,7 @@ local votes = { SAME = "the hash of n0" }
 -- Sends a server's ballot for the newest comparison. Its first item is the hash and the vote, which
 -- may be votes.SAME. The script is that of n0, unless the ballot has another one or false.
 function votes.cast(host, id, ballot)
-  local name = host.server.machine.comparison.name
+  local name = host.server.machine.guards.comparison.name
   local own = host.own_ballot or {}
   local is_same = ballot[1] == votes.SAME
   local body = { term = name.term, number = name.number, index = name.index, ids = name.ids,
@@ -28,7 +28,7 @@ end
 function votes.compare(host, ballots, is_vote)
   local machine = host.server.machine
   host:deliver("n1", "raft_compare", { term = host.server.term, index = machine.applied,
-    number = machine.comparison.name.number + 1, ids = host.node.ids, is_vote = is_vote })
+    number = machine.guards.comparison.name.number + 1, ids = host.node.ids, is_vote = is_vote })
   host.own_ballot = host:take("raft_compare")[1]
   for i, ballot in ipairs(ballots or {}) do
     votes.cast(host, "n" .. i, ballot)

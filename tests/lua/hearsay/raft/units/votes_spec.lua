@@ -27,7 +27,7 @@ describe("the ballot of a Raft server", function()
     local function has_vote(is_durable, version, altered)
       local host, server = bench.follower({ durable = is_durable, version = version })
       if altered then
-        server.log.rescue.checked.altered = altered
+        server.machine.guards.rescue.checked.altered = altered
       end
       return votes.hold(host).vote ~= nil
     end
@@ -104,7 +104,7 @@ describe("a Raft leader begins a vote", function()
 
   -- Returns the announcement of a comparison that begins some seconds after the last one.
   local function after(host, seconds)
-    local comparison = host.server.machine.comparison
+    local comparison = host.server.machine.guards.comparison
     comparison.began = host.time - seconds
     host:call(comparison.poll, comparison)
     return host:take("raft_compare")[1]
@@ -134,7 +134,7 @@ describe("a Raft leader begins a vote", function()
   it("for itself, as soon as the size of its state and of its snapshot allows", function()
     for _, sizes in ipairs({ { 300000, 0 }, { 0, 300000 } }) do
       local host = leader()
-      local comparison = host.server.machine.comparison
+      local comparison = host.server.machine.guards.comparison
       comparison.is_untested = true
       comparison.bytes, host.server.log.snapshot.size = table.unpack(sizes)
       assert.is_nil(after(host, 2.9))
