@@ -50,6 +50,24 @@ describe("the check of layers", function()
     assert.same(expected, shell.lines(sh:run("scripts/lint/lua-layers", here).out))
   end)
 
+  it("keeps Raft's protocol from the guards", function()
+    sh:run("mkdir -p lua/hearsay/raft/protocol", here)
+    sh:write("lua/hearsay/raft/server.lua", 'require "hearsay.raft.guards"\n')
+    sh:write("lua/hearsay/raft/machine.lua", 'require "hearsay.raft.guards"\nf(guards.setup)\n')
+    sh:write("lua/hearsay/raft/protocol/a.lua", table.concat({
+      'require("hearsay.raft.guards.verdict")', "f(self.guards.verdict)",
+      "f(server.machine.guards)",
+      "self.guards:is_outvoted() -- see hearsay.raft.guards.verdict" }, "\n"))
+    local required = ": only raft/server.lua and the guards may require the guards"
+    local named = ": the protocol may only call methods of the guards that it is given"
+    assert.same({
+      "lua/hearsay/raft/machine.lua:1" .. required,
+      "lua/hearsay/raft/protocol/a.lua:1" .. required,
+      "lua/hearsay/raft/protocol/a.lua:2" .. named,
+      "lua/hearsay/raft/protocol/a.lua:3" .. named,
+    }, shell.lines(sh:run("scripts/lint/lua-layers", here).out))
+  end)
+
   it("refuses each way in which the host could include it", function()
     sh:write("core/main/host.c", '#include "bind/bind.h"\n#include "main/node_main.h"\n'
       .. '#include "main/program.h"\n#include "sim/world.h"\n')
