@@ -13,7 +13,8 @@ local LIGHT = 32 << 10 -- bytes; the bound never falls below this, however slow 
 local BOUND_LIFETIME = 30 -- seconds without a slow or refused request until the bound is removed
 
 ---@class raft.Admission
----@field server raft.Server
+---@field options raft.Options
+---@field timing raft.Timing
 ---@field share number A request should take at most this fraction of the request timeout.
 ---@field bound number No request is admitted while `in_flight` is at or above this bound.
 ---@field overloaded_at number The time when a request was last slow or refused.
@@ -24,11 +25,12 @@ Admission.__index = Admission
 
 local admission = { OVERHEAD = OVERHEAD }
 
----@param server raft.Server
+---@param options raft.Options
+---@param timing raft.Timing
 ---@param share number
 ---@return raft.Admission
-function admission.new(server, share)
-  return setmetatable({ server = server, share = share, bound = math.huge,
+function admission.new(options, timing, share)
+  return setmetatable({ options = options, timing = timing, share = share, bound = math.huge,
     overloaded_at = -math.huge, in_flight = 0, count = 0 }, Admission)
 end
 
@@ -40,8 +42,7 @@ function Admission:has_room(bytes)
   if self.in_flight >= self.bound and node.now() - self.overloaded_at > BOUND_LIFETIME then
     self.bound = math.huge
   end
-  if self.count > 0
-    and (self.in_flight >= self.bound or total > self.server.options.backlog) then
+  if self.count > 0 and (self.in_flight >= self.bound or total > self.options.backlog) then
     self.overloaded_at = node.now()
     return false
   end
@@ -67,7 +68,7 @@ end
 ---@param in_flight integer the bytes in flight when the request was admitted, from `enter`
 ---@param seconds number how long the request took
 function Admission:adapt(in_flight, seconds)
-  local target = self.share * self.server.timing.request_timeout + self.server.options.window
+  local target = self.share * self.timing.request_timeout + self.options.window
   if seconds > target and in_flight > LIGHT then
     self.overloaded_at = node.now()
     self.bound = math.max(LIGHT, math.min(self.bound, in_flight * target / seconds))

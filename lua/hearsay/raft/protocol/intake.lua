@@ -49,8 +49,8 @@ local intake = {}
 ---@return raft.Intake
 function intake.new(server)
   local self = setmetatable({ server = server, decided = sessions.new(),
-    changes = admission.new(server, SHARE), appended = {}, reads = {}, first_read = 1,
-    last_read = 0,
+    changes = admission.new(server.options, server.timing, SHARE), appended = {}, reads = {},
+    first_read = 1, last_read = 0,
   }, Intake)
   for index = server.log:last(), server.commit + 1, -1 do -- uncommitted entries of earlier terms
     local bytes = server.log:size_at(index)

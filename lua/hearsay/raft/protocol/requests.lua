@@ -47,7 +47,7 @@ function requests.start(server, guards)
     last = 0, -- the number of the last request
     floor = 1, -- no request below this number is open
     open = {}, -- by number
-    admission = admission.new(server, SHARE), -- of the open ones
+    admission = admission.new(server.options, server.timing, SHARE), -- of the open ones
     send_window = send_window.new(), -- of the changes
     confirmed = {}, -- a list of the reads that wait for the state
     leader_clock = { term = -1 }, -- {term, stamp, echo, at} of the leader's newest append

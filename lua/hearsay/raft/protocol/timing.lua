@@ -25,7 +25,8 @@ local SPACING, LIFETIME = 0.05, 10 -- seconds: the minimum gap between samples, 
 ---@field at number The time of the last sample.
 
 ---@class raft.Timing
----@field server raft.Server
+---@field options raft.Options
+---@field quorum integer The number of servers that form a majority.
 ---@field election_timeout number Seconds without a leader before an election may begin.
 ---@field request_timeout number Seconds before the server gives up on a client's request.
 ---@field heartbeat number Seconds between the heartbeats of an idle leader.
@@ -41,11 +42,12 @@ Timing.__index = Timing
 
 local timing = {}
 
----@param server raft.Server
+---@param options raft.Options
+---@param quorum integer
 ---@return raft.Timing
-function timing.new(server)
-  local self = setmetatable({ server = server, quorum_rtt = 0, peak_rtt = 0, peak_at = 0,
-    samples = {} }, Timing)
+function timing.new(options, quorum)
+  local self = setmetatable({ options = options, quorum = quorum, quorum_rtt = 0, peak_rtt = 0,
+    peak_at = 0, samples = {} }, Timing)
   self:set_quorum_rtt(0)
   return self
 end
@@ -61,8 +63,8 @@ end
 --- Sets how many seconds a majority takes to ack, and recomputes the timeouts.
 ---@param quorum_rtt number
 function Timing:set_quorum_rtt(quorum_rtt)
-  local options = self.server.options
-  self.quorum_rtt, self.rtt = quorum_rtt, math.max(quorum_rtt, self:median(self.server.id) or 0)
+  local options = self.options
+  self.quorum_rtt, self.rtt = quorum_rtt, math.max(quorum_rtt, self:median(node.id) or 0)
   if self.rtt >= self.peak_rtt or node.now() - self.peak_at > LIFETIME then
     self.peak_rtt, self.peak_at = self.rtt, node.now()
   end
@@ -78,7 +80,7 @@ end
 ---@return number seconds the time until the fastest majority has an entry. If too few servers have
 ---  recent samples, it is the time of the slowest among them
 local function majority_rtt(self)
-  local medians = { self:median(self.server.id) or 0 }
+  local medians = { self:median(node.id) or 0 }
   for _, id in ipairs(cluster.peers) do
     local median = self:median(id)
     if median then
@@ -86,7 +88,7 @@ local function majority_rtt(self)
     end
   end
   table.sort(medians)
-  return medians[math.min(#medians, self.server.quorum)]
+  return medians[math.min(#medians, self.quorum)]
 end
 
 --- Records how long a peer took to answer, or, for this server's own id, how long a sync took.
@@ -105,7 +107,7 @@ function Timing:sample(id, seconds)
   local ordered = table.move(list, 1, #list, 1, {})
   table.sort(ordered)
   self.samples[id], samples.median, samples.at = samples, ordered[(#list + 1) // 2], node.now()
-  self:set_quorum_rtt(id == self.server.id and self.quorum_rtt or majority_rtt(self))
+  self:set_quorum_rtt(id == node.id and self.quorum_rtt or majority_rtt(self))
 end
 
 --- Returns the seconds to wait for a reply. The wait is long, because a late reply still gives a

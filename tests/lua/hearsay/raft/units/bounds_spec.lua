@@ -7,9 +7,8 @@ local K = 1024
 describe("Raft's admission", function()
   local function new(backlog)
     local host = bench.host()
-    local server = { options = { backlog = backlog or 1 << 30, window = 0 },
-      timing = { request_timeout = 2 } }
-    return host:require("hearsay.raft.protocol.admission").new(server, 0.5), host
+    local options, timing = { backlog = backlog or 1 << 30, window = 0 }, { request_timeout = 2 }
+    return host:require("hearsay.raft.protocol.admission").new(options, timing, 0.5), host
   end
 
   it("has room for one request of any size, and for more within the backlog", function()
