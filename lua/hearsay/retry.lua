@@ -75,6 +75,12 @@ end
 
 --- Calls a function until it succeeds. It stops after `attempts` calls, at an error that is not
 -- retryable, and when the next pause would not end before the deadline.
+--
+-- After a timeout, a request may have had its effect, and only the caller knows whether a second
+-- one does harm. So `retryable` has no default:
+--
+--     retryable = function(err) return err.definite end -- for an add, which must not count twice
+--     retryable = function() return true end -- for a read, or another idempotent request
 -- @tparam function fn gets the number of the attempt, from 1; returns anything but nil on success,
 --   or nil and an error
 -- @tparam[opt] table options
@@ -84,8 +90,8 @@ end
 --   options
 -- @tparam[opt] fun(seconds:number) options.sleep such as node.sleep; needed unless `attempts` is 1
 -- @tparam[opt] fun():number options.now a clock in seconds, such as node.now
--- @tparam[opt] fun(err:any):boolean options.retryable whether to try again after an error; default:
---   always
+-- @tparam[opt] fun(err:any):boolean options.retryable whether to try again after an error; needed
+--   unless `attempts` is 1
 -- @return the results of `fn`; or nil, the last error and the number of calls
 -- @raise on invalid options
 function retry.call(fn, options)
@@ -97,6 +103,9 @@ function retry.call(fn, options)
     error("retry.call: now must be a function, got nil", 2)
   elseif attempts > 1 and not options.sleep then
     error("retry.call: sleep must be a function, got nil", 2)
+  elseif attempts > 1 and not options.retryable then
+    error("retry.call: retryable must be a function, since a call that timed out may have had its "
+      .. "effect. Let it return err.definite, or true if a repeat does no harm", 2)
   end
   local pauses = options.backoff
   if getmetatable(pauses) ~= Backoff then
@@ -112,7 +121,7 @@ function retry.call(fn, options)
       return table.unpack(results, 1, results.n)
     end
     local err = results[2]
-    local may_retry = attempt < attempts and (not options.retryable or options.retryable(err))
+    local may_retry = attempt < attempts and options.retryable(err)
     local pause = may_retry and pauses:next()
     if not pause or stop and options.now() + pause >= stop then
       return nil, err, attempt

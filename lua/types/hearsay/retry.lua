@@ -34,10 +34,16 @@ function retry.backoff(options) end
 ---@field backoff? hearsay.retry.Backoff|table from retry.backoff, which is reset first; or its options
 ---@field sleep? fun(seconds:number) such as node.sleep; needed unless `attempts` is 1
 ---@field now? fun():number a clock in seconds, such as node.now
----@field retryable? fun(err:any):boolean whether to try again after an error; default: always
+---@field retryable? fun(err:any):boolean whether to try again after an error; needed unless `attempts` is 1
 
 ---Calls a function until it succeeds. It stops after `attempts` calls, at an error that is not
 ---retryable, and when the next pause would not end before the deadline.
+---
+---After a timeout, a request may have had its effect, and only the caller knows whether a second
+---one does harm. So `retryable` has no default:
+---
+---    retryable = function(err) return err.definite end -- for an add, which must not count twice
+---    retryable = function() return true end -- for a read, or another idempotent request
 ---
 ---Raises on invalid options
 ---@param fn function gets the number of the attempt, from 1; returns anything but nil on success, or nil and an error

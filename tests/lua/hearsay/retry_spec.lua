@@ -52,6 +52,8 @@ local function assert_error_here(fn, expected)
 end
 
 describe("retry.call", function()
+  local function always() return true end
+
   it("returns all that the function returns, at the first success", function()
     local w = world()
     local calls = 0
@@ -62,7 +64,7 @@ describe("retry.call", function()
         return nil, "not yet"
       end
       return 7, nil, "third"
-    end, { sleep = w.sleep, backoff = { first = 1, cap = 10 } })
+    end, { sleep = w.sleep, retryable = always, backoff = { first = 1, cap = 10 } })
     assert.same({ 7, "third", 3 }, { a, c, calls })
     assert.is_nil(b)
     assert.same({ 1, 2 }, w.slept)
@@ -75,11 +77,11 @@ describe("retry.call", function()
   it("gives up after some attempts, five by default, without a last pause", function()
     local w = world()
     local result, err, attempts = retry.call(function(n) return nil, "no " .. n end,
-      { sleep = w.sleep })
+      { sleep = w.sleep, retryable = always })
     assert.is_nil(result)
     assert.same({ "no 5", 5, 4 }, { err, attempts, #w.slept })
     assert.same({ "no 2", 2 }, { select(2, retry.call(function(n) return nil, "no " .. n end,
-      { attempts = 2, sleep = w.sleep })) })
+      { attempts = 2, sleep = w.sleep, retryable = always })) })
   end)
 
   it("gives up at an error that is not retryable", function()
@@ -95,7 +97,8 @@ describe("retry.call", function()
     local _, err, attempts = retry.call(function()
       calls = calls + 1
       return nil, "down"
-    end, { deadline = 10, now = w.now, sleep = w.sleep, backoff = { first = 4, factor = 1 } })
+    end, { deadline = 10, now = w.now, sleep = w.sleep, retryable = always,
+      backoff = { first = 4, factor = 1 } })
     assert.same({ "down", 3, 3, 108 }, { err, attempts, calls, w.time })
   end)
 
@@ -104,14 +107,16 @@ describe("retry.call", function()
     local _, _, attempts = retry.call(function()
       w.time = w.time + 3
       return nil, "slow"
-    end, { deadline = 10, now = w.now, sleep = w.sleep, backoff = { first = 1, factor = 1 } })
+    end, { deadline = 10, now = w.now, sleep = w.sleep, retryable = always,
+      backoff = { first = 1, factor = 1 } })
     assert.equal(3, attempts)
   end)
 
   it("has no limit of attempts where there is a deadline", function()
     local w = world()
     local _, _, attempts = retry.call(function() return nil, "down" end,
-      { deadline = 10, now = w.now, sleep = w.sleep, backoff = { first = 0.125, factor = 1 } })
+      { deadline = 10, now = w.now, sleep = w.sleep, retryable = always,
+      backoff = { first = 0.125, factor = 1 } })
     assert.equal(80, attempts)
   end)
 
@@ -119,7 +124,8 @@ describe("retry.call", function()
     local w = world()
     local wait = retry.backoff({ first = 1, cap = 8 })
     take(wait, 3)
-    retry.call(function() return nil, "no" end, { attempts = 2, sleep = w.sleep, backoff = wait })
+    retry.call(function() return nil, "no" end,
+      { attempts = 2, sleep = w.sleep, retryable = always, backoff = wait })
     assert.same({ 1 }, w.slept)
   end)
 
@@ -127,6 +133,14 @@ describe("retry.call", function()
     assert.has_error(function()
       retry.call(function() error("bug", 0) end, { attempts = 1 })
     end, "bug")
+  end)
+
+  it("must be told which errors it may retry, before it makes the first call", function()
+    local calls = 0
+    assert_error_here(function()
+      retry.call(function() calls = calls + 1 end, { sleep = world().sleep })
+    end, "retry.call: retryable must be a function, since a call that timed out may have had")
+    assert.equal(0, calls)
   end)
 
   it("says what it expected, at the caller's line", function()
