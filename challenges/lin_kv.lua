@@ -90,7 +90,7 @@ node.on("read", { key = "any" }, function(msg)
 end)
 
 node.on("write", { key = "any", value = "any" }, function(msg)
-  nesting.check(msg.body.key) -- refuses the request if the node's memory is full
+  nesting.check(msg.body.key) -- in a full memory, Raft itself refuses only large writes
   return group:change({ "write", text(msg.body.key), text(msg.body.value) })
 end)
 

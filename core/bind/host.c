@@ -106,6 +106,12 @@ static int check_memory(lua_State *L)
   return 0;
 }
 
+/* memory_refusal(): the error of intake_push_refusal, or nothing. */
+static int memory_refusal(lua_State *L)
+{
+  return intake_push_refusal(L) ? 1 : 0;
+}
+
 /* note_effect(): see task_note_effect. */
 static int note_effect(lua_State *L)
 {
@@ -218,6 +224,7 @@ int bind_host(lua_State *L)
                                        {"has_file", has_file},
                                        {"has_opened_log", has_opened_log},
                                        {"load_file", load_file},
+                                       {"memory_refusal", memory_refusal},
                                        {"next_slice", next_slice},
                                        {"note_effect", note_effect},
                                        {"note_failure", note_failure},

@@ -45,7 +45,13 @@ static bool is_clients_request(const struct node *n, const struct task *t)
   return task_serves_client(n) && t->message.msg_id.is_there && !t->is_retried;
 }
 
-static void refuse(struct node *n, lua_State *L)
+static bool may_be_full(const struct node *n, lua_State *L)
+{
+  return n->intake.is_forced_full ||
+         !has_room(n, state_data(L)->memory.used_bytes, (size_t)n->limits.memory_bytes);
+}
+
+static void note_refusal(struct node *n)
 {
   enum { WARNING_INTERVAL_US = 10 * 1000000 };
   struct intake *in = &n->intake;
@@ -55,12 +61,20 @@ static void refuse(struct node *n, lua_State *L)
                  "raise --max-memory");
     in->next_warning_us = n->now_us + WARNING_INTERVAL_US;
   }
+}
+
+bool intake_push_refusal(lua_State *L)
+{
+  struct node *n = node_of(L);
+  if (!may_be_full(n, L) || !is_full(n, L))
+    return false;
+  note_refusal(n);
   state_require(L, "hearsay.codes");
   lua_getfield(L, -1, "make");
   lua_pushliteral(L, "temporarily_unavailable");
   lua_pushliteral(L, "the node's memory has no room for new data");
   lua_call(L, 2, 1);
-  (void)lua_error(L);
+  return true;
 }
 
 void intake_check(lua_State *L)
@@ -69,10 +83,7 @@ void intake_check(lua_State *L)
   struct task *t = n == nullptr ? nullptr : n->current;
   if (t == nullptr || t->may_add_data)
     return;
-  const bool may_be_full =
-    n->intake.is_forced_full ||
-    !has_room(n, state_data(L)->memory.used_bytes, (size_t)n->limits.memory_bytes);
-  if (may_be_full && is_clients_request(n, t) && is_full(n, L))
-    refuse(n, L);
+  if (may_be_full(n, L) && is_clients_request(n, t) && intake_push_refusal(L))
+    (void)lua_error(L);
   t->may_add_data = 1;
 }

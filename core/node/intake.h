@@ -31,4 +31,8 @@
  * refuses. May collect garbage, and so run finalizers. Does nothing outside a node. */
 void intake_check(lua_State *L);
 
+/* If the memory is full, pushes that error and returns true, whatever the running task has done.
+ * It is for a call that may fail at any time, such as a change of Raft. Raises. */
+[[nodiscard]] bool intake_push_refusal(lua_State *L);
+
 #endif

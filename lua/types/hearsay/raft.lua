@@ -88,6 +88,10 @@
 ---logs when it becomes the leader, lags, catches up or refuses requests. It publishes its role,
 ---term, commit index and its followers' lag as metrics (node.measure).
 ---
+---**Memory.** Above `--max-memory`, a node refuses operations of more than about 250 bytes of JSON.
+---It still takes reads and smaller operations, so that clients can remove data. If small operations
+---can fill your memory, call `nesting.check` before those that add data.
+---
 ---**Errors in `apply`.** A Lua error is reported as a script error, and the client gets error 13.
 ---If `apply` runs out of memory, the node stops serving, even if a `pcall` catches the error. It
 ---then loads its last snapshot, and applies the later entries again.
@@ -172,7 +176,7 @@ local a_server = {}
 ---messages are resent. Call it in a handler or another coroutine.
 ---@param operation any what `apply` gets: any JSON value, but not nil
 ---@return any|any # a copy of what `apply` returned, or true if that was nothing; or nil
----@return hearsay.errors.err|nil # the error of `apply`; temporarily_unavailable if the change will never be made, as under overload; timeout if it may still be made; or malformed_request if no message can carry the operation
+---@return hearsay.errors.err|nil # the error of `apply`; temporarily_unavailable if the change will never be made, as under overload or with a full memory; timeout if it may still be made; or malformed_request if no message can carry the operation
 function a_server:change(operation) end
 
 ---Waits until this node's state has every change that any node had answered before the call. Read

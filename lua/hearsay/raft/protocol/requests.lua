@@ -21,6 +21,9 @@ local own = require "hearsay.internal.own"
 local send_window = require "hearsay.raft.protocol.send_window"
 
 local REQUEST_BYTES = 40 -- of a request in a message, besides its operation
+-- A node whose memory is full still takes operations of up to this many bytes. Only `apply` knows
+-- which operations remove data, but those need little more than a key.
+local SMALL_BYTES = 256
 local SHARE = 0.7 -- of the deadline, that a request should take at most
 local MIN_WAIT = 0.001 -- seconds
 local BACKOFF = 1.5 -- factor from one wait to the next
@@ -180,6 +183,10 @@ function Requests:ask(operation, bytes)
   elseif not self.admission:has_room(bytes) then
     server.status:note_refusal()
     return nil, overloaded()
+  end
+  local no_room = bytes > SMALL_BYTES and host.memory_refusal()
+  if no_room then
+    return nil, no_room
   end
   local number = self.last + 1
   local request <close> = setmetatable({

@@ -74,6 +74,23 @@ function Snapshots:pieces_of(snapshot)
   end
 end
 
+-- Joins the texts from `first` to `last`, and removes them from the list. A line can be the whole
+-- state, and this needs twice its size. table.concat needs up to four times, and fails at the limit
+-- of memory without collecting garbage first, so a full node could not restart.
+---@param texts table<integer, string?>
+---@param first integer
+---@param last integer
+---@return string
+local function join(texts, first, last)
+  if first == last then
+    local text = texts[first]
+    texts[first] = nil
+    return text --[[@as string]]
+  end
+  local middle = (first + last) // 2
+  return join(texts, first, middle) .. join(texts, middle + 1, last)
+end
+
 --- Returns an iterator over the lines of a snapshot.
 ---@param snapshot raft.Snapshot
 ---@return fun(): string?
@@ -93,7 +110,7 @@ function Snapshots:lines(snapshot)
         break
       end
     end
-    return texts[1] and table.concat(texts)
+    return texts[1] and join(texts, 1, #texts)
   end
 end
 
