@@ -32,7 +32,7 @@ node.on("round", { values = "array", count = "natural", ack = "natural" }, funct
   end
 end)
 
-node.on_init(function()
+node.spawn(function() -- starts after init
   while node.id == node.ids[1] do -- the hub
     for _, id in ipairs(node.all_started() and node.peers or {}) do
       send_batch(id)

@@ -276,15 +276,6 @@ end
 ---@param self hearsay.membership.View
 local function join(self)
   local place, options = cluster.place_of(node.id), self.options
-  self.has_joined = place == 1
-  if place == 1 and options.active < CONNECTED and #cluster.peers > options.active then
-    node.log("hearsay: warning with active = %s the views of hearsay.membership split into rings "
-      .. "that never meet, so values get lost; use %d or more", options.active, CONNECTED)
-  end
-  while not node.all_started() do
-    node.sleep(START_POLL)
-  end
-  node.sleep(options.stagger * math.log(math.max(2, place), 2))
   node.every(options.period, function() tick(self) end, JITTER)
   node.every(options.shuffle, function() shuffle(self) end, JITTER)
   for _ = 1, JOINS do
@@ -299,6 +290,28 @@ local function join(self)
     end
   end
   self.has_joined = true
+end
+
+--- Joins once all nodes have started, and the nodes before this one have had time to join.
+---@param self hearsay.membership.View
+local function plan_join(self)
+  if node.all_started() then
+    local place = math.max(2, cluster.place_of(node.id) --[[@as integer]])
+    node.after(self.options.stagger * math.log(place, 2), function() join(self) end)
+  else
+    node.after(START_POLL, function() plan_join(self) end)
+  end
+end
+
+---@param self hearsay.membership.View
+local function begin(self)
+  local is_first, active = cluster.place_of(node.id) == 1, self.options.active
+  self.has_joined = is_first
+  if is_first and active < CONNECTED and #cluster.peers > active then
+    node.log("hearsay: warning with active = %s the views of hearsay.membership split into rings "
+      .. "that never meet, so values get lost; use %d or more", active, CONNECTED)
+  end
+  plan_join(self)
 end
 
 -- Registers a handler that ignores messages from anyone but the other nodes of the cluster.
@@ -401,7 +414,7 @@ function membership.start(options)
   spelling.guard(self)
   handle_links(self)
   handle_walks(self)
-  node.on_init(function() join(self) end)
+  node.on_init(function() begin(self) end)
   return self
 end
 

@@ -39,8 +39,14 @@ local node = {}
 ---@overload fun(message_type: string, fn: fun(msg:hearsay.message):table?,any)
 function node.on(message_type, fields, fn) end
 
----Registers a function that runs when the node gets `init` and knows its id. The node answers
----`init` after all these functions have ended or wait. They run in the order of the calls.
+---Registers a function that runs when the node gets `init` and knows its id. These functions run
+---in the order of the calls, each until it returns or waits. Then the node answers `init`.
+---
+---Clients' requests wait until all the functions have returned, so a function can load the node's
+---state from elsewhere. A request that has waited for 3 s gets error 11, so give an endless loop to
+---`node.spawn`. Timers, `topology` and the messages of other nodes do not wait. If a function
+---raises an error, even after a wait, the node answers everything with error 11 until it restarts,
+---and is not healthy.
 ---@param fn function
 function node.on_init(fn) end
 
@@ -130,7 +136,8 @@ function node.reply(msg, body) end
 ---@param seconds number from 0 to 10^9
 function node.sleep(seconds) end
 
----Runs a function in its own coroutine, after the running code has ended or waits.
+---Runs a function in its own coroutine, after the running code has ended or waits. If the script's
+---main part calls this, the function starts once the node has answered `init`.
 ---
 ---Raises when --max-tasks coroutines have not ended
 ---@param fn function
@@ -145,7 +152,7 @@ function node.spawn(fn, ...) end
 ---@return hearsay.condition
 function node.condition() end
 
----Calls a function later, in its own coroutine.
+---Calls a function later, in its own coroutine. No timer fires before `init`.
 ---
 ---Raises when --max-timers timers are pending
 ---@param delay number seconds, from 0 to 10^9

@@ -51,17 +51,19 @@ function push.start(options)
   }, Push)
   self.links = link.all(self.values)
   link.on_own(self.links, "push", function() self:spread() end)
-  node.on_init(function()
-    repeat
-      node.sleep(QUIET)
-    until link.is_time_to_greet()
+  local function greet()
+    if not link.is_time_to_greet() then
+      node.after(QUIET, greet)
+      return
+    end
     for _, neighbour in ipairs(self.neighbours or cluster.peers) do
       if self.links[neighbour] then
         self.links[neighbour]:greet() -- after a restart, this brings the values back
       end
     end
     self:spread()
-  end)
+  end
+  node.on_init(function() node.after(QUIET, greet) end)
   return self
 end
 

@@ -12,6 +12,26 @@ function misuse.place_of(fn)
   return at and at.linedefined > 0 and at.short_src .. ":" .. at.linedefined or nil
 end
 
+-- Whether a stack frame runs a line of the user's code.
+---@param at debuginfo
+---@return boolean
+local function is_users(at)
+  return at.currentline > 0
+    and (not at.source:find("lua/hearsay/") or at.source:find("_spec%.lua$") ~= nil)
+end
+
+--- Returns the innermost line of the user's code at which a coroutine waits, as in "mine.lua:8".
+---@param task thread
+---@return string? # nil if only the library is on its stack
+function misuse.waiting_at(task)
+  for level = 0, math.huge do
+    local at = getinfo(task, level, "Sl")
+    if not at or is_users(at) then
+      return at and at.short_src .. ":" .. at.currentline
+    end
+  end
+end
+
 --- Returns the file and line of the innermost caller outside the library.
 ---@param fallback string? the result if a tail call, such as `return lock:run(fn)`, has removed the
 ---   caller from the stack
@@ -19,8 +39,7 @@ end
 function misuse.caller(fallback)
   for level = 2, math.huge do
     local at = getinfo(level, "Slt")
-    if at and at.currentline > 0
-      and (not at.source:find("lua/hearsay/") or at.source:find("_spec%.lua$")) then
+    if at and is_users(at) then
       return at.short_src .. ":" .. at.currentline
     elseif not at or at.istailcall and fallback then
       return fallback

@@ -1,20 +1,38 @@
---- Starts a node: takes its id from `init`, runs the functions of `node.on_init`, and replies.
+--- Takes a node through its three stages.
+---
+--- - Load: the script's main part runs. The node has no id, so no timer or task runs yet
+---   (node_advance in core/node/node.c).
+--- - Start: `init` has come, and the functions of `node.on_init` run. The node answers `init` as
+---   soon as they have all returned or wait, since they may wait for nodes that start later.
+---   Clients' requests wait in `startup.admit`.
+--- - Serve: all those functions have returned.
+---
+--- If one of the functions raises an error, the node may lack its data, so it never serves.
 
 local cluster = require "hearsay.internal.cluster"
+local codes = require "hearsay.codes"
 local host = require "hearsay.host"
 local node = require "hearsay.core"
 local watch = require "hearsay.internal.watch"
 
 local MALFORMED, CRASH = 12, 13
+local MAX_WAIT = 3 -- seconds for which a request waits; clients usually time out after 5
+local PART = "on_init" -- the name under which the start reports the node's health
 
 local running = coroutine.running
 
 ---@class hearsay.internal.startup
 ---@field on_init function[] the functions of node.on_init
 ---@field last_on_init function? runs after those
----@field unfinished_inits table<thread, true?> the coroutines of those that have begun, and not
----   returned
+---@field unfinished_inits table<thread, integer?> the coroutines of those that have begun, and not
+---   returned, each with its function's place in `on_init`
+---@field failure string? why the node serves nothing, once one of the functions has raised
 local startup = { on_init = {}, unfinished_inits = {} }
+
+local start_ended = node.condition()
+local waiting_requests = 0
+local is_reported = false -- whether the node's health says that the start has not ended
+local is_overdue = false -- whether a request has waited in vain
 
 --- For `last_on_init`: whether nothing is left to run but that function and the reply to init.
 ---@return boolean
@@ -41,51 +59,127 @@ local function warn_of_arguments()
   end
 end
 
+local function is_starting()
+  return not startup.failure and next(startup.unfinished_inits) ~= nil
+end
+
+-- Lets the waiting requests go on, once the last function has returned or one has failed.
+local function end_start()
+  start_ended:notify()
+  if startup.failure then
+    node.set_serving(false, startup.failure, PART)
+  elseif is_overdue then
+    node.set_serving(true, nil, PART)
+  elseif is_reported then
+    host.report_serving(PART, "true")
+  end
+end
+
+-- Calls one function of on_init, and records how it ends. An error goes on to the host, which logs
+-- it with its traceback.
+---@param place integer
+local function call(place)
+  local has_returned = false
+  local _ <close> = setmetatable({}, { __close = function(_, err)
+    if not has_returned and not startup.failure then
+      startup.failure = "a function given to on_init failed" -- in case memory has run out
+      startup.failure = startup.failure .. ": " .. first_line(err)
+    end
+    if not is_starting() then
+      end_start()
+    end
+  end })
+  startup.unfinished_inits[running()] = place
+  startup.on_init[place]()
+  startup.unfinished_inits[running()], has_returned = nil, true
+end
+
 -- Runs each function of on_init until it ends or waits, and then replies. Stops at a failure.
 ---@param msg table
----@param on_failure fun(why: string)
-local function run_on_init(msg, on_failure)
-  local failure
-  local guard = setmetatable({}, { __close = function(_, err) failure = failure or err end })
+local function run_on_init(msg)
   startup.on_init[#startup.on_init + 1] = startup.last_on_init
-  for _, fn in ipairs(startup.on_init) do
+  for place in ipairs(startup.on_init) do
     host.spawn_next(function()
-      if not failure then
-        local _ <close> = guard
-        startup.unfinished_inits[running()] = true
-        fn()
-        startup.unfinished_inits[running()] = nil
+      if not startup.failure then
+        call(place)
       end
     end)
   end
   host.spawn_next(function()
-    if failure then
-      local why = "a function given to on_init failed: " .. first_line(failure)
-      on_failure(why)
-      node.reply(msg, { type = "error", code = CRASH, text = why })
-    else
-      node.reply(msg, { type = "init_ok" })
+    if is_starting() then
+      is_reported = true
+      host.report_serving(PART, "catches up") -- a live cluster sends its clients to other nodes
     end
+    node.reply(msg, startup.failure and { type = "error", code = CRASH, text = startup.failure }
+      or { type = "init_ok" })
   end)
+end
+
+-- Says where the first unfinished function waits, and what to do about it.
+---@return string
+local function why_overdue()
+  local first, first_place = next(startup.unfinished_inits)
+  for task, place in pairs(startup.unfinished_inits) do
+    if place < first_place then
+      first, first_place = task, place
+    end
+  end
+  local misuse = require "hearsay.internal.misuse"
+  -- A tail call, such as `return kv.lin:read(key)`, removes the function from the stack.
+  local line = misuse.waiting_at(first) or misuse.place_of(startup.on_init[first_place])
+  return ("on_init has not returned%s. If it is a loop, give it to node.spawn")
+    :format(line and " from " .. line or "")
+end
+
+--- Returns the text with which a node that does not serve refuses a message. The reason may quote
+--- a path or an error of the script, so a real client does not get it.
+---@param why string
+---@return string
+function startup.for_client(why)
+  return host.is_live and "this node does not serve; see its log" or why
+end
+
+--- Whether a new request may run at once: the start has ended well, and no earlier request waits.
+---@return boolean
+function startup.is_serving()
+  return not startup.failure and waiting_requests == 0 and not is_starting()
+end
+
+--- Makes a client's request wait until the start has ended, and earlier requests have begun.
+---@return table? err the error for the reply, if the request must not run
+function startup.admit()
+  waiting_requests = waiting_requests + 1
+  if is_starting() then
+    start_ended:wait(MAX_WAIT)
+  else
+    node.sleep(0) -- queues it behind the requests that have just been woken
+  end
+  waiting_requests = waiting_requests - 1
+  local why = startup.failure or is_starting() and why_overdue()
+  if not why then
+    return nil
+  elseif not startup.failure and not is_overdue then
+    is_overdue = true
+    node.log("hearsay: warning clients get error 11, since " .. why)
+    node.set_serving(false, why, PART)
+  end
+  return codes.make("temporarily_unavailable", startup.for_client(why))
 end
 
 --- Handles the first `init`, or refuses it if it is malformed.
 ---@param msg table
----@param on_failure fun(why: string) called if a function of on_init raises
----@return boolean has_id whether the node has its id now
-function startup.init(msg, on_failure)
+function startup.init(msg)
   local place = cluster.learn(msg, node.now())
   if not place then
     host.refuse(MALFORMED, 'init: expected "node_id", a string, and "node_ids", an array of '
       .. "strings that has node_id in it")
-    return false
+    return
   end
   node.id, node.ids, node.peers = cluster.id, cluster.copy_ids(), cluster.copy_peers()
   host.set_id(cluster.id, place - 1, #cluster.ids, cluster.ids)
   watch.begin_messages(place)
   pcall(warn_of_arguments)
-  run_on_init(msg, on_failure)
-  return true
+  run_on_init(msg)
 end
 
 return startup

@@ -280,8 +280,6 @@ describe("init", function()
       node.on("go", function() return { type = "go_ok", order = order } end)
     ]])
     assert.equal(0, nodes:now())
-    assert.same({ "1 n0", "2" }, nodes:ask("n0", { type = "go" }).order)
-    nodes:run(0.5)
     assert.same({ "1 n0", "2", "3" }, nodes:ask("n0", { type = "go" }).order)
   end)
 

@@ -1,0 +1,45 @@
+-- #slow
+-- The stages of a real node, whose init may come late.
+
+local shell = dofile("tests/helpers/shell.lua")
+
+local sh = shell.open(teardown)
+local talk = dofile("tests/helpers/talk.lua")(sh)
+
+describe("a real node", function()
+  it("runs no task or timer before init", function()
+    local script = sh:write("early.lua", [[
+      local node = require "hearsay"
+      node.spawn(function() node.send(node.peers[1], { type = "task" }) end)
+      node.after(0, function() node.send(node.peers[1], { type = "timer" }) end)]])
+    local said = talk.raw(("(sleep 0.3; cat) | ./node %s"):format(script),
+      { talk.init({ "n1", "n2" }) })
+    local types = {}
+    for i, reply in ipairs(said.replies) do
+      types[i] = reply.body.type
+    end
+    assert.same({ "init_ok", "task", "timer" }, types)
+    assert.same({}, said.errors)
+  end)
+
+  it("answers init at once, and then the waiting requests in their order", function()
+    local script, lines = sh:write("slow.lua", [[
+      local node, count = require "hearsay", nil
+      node.on_init(function()
+        node.sleep(0.01)
+        count = 1
+      end)
+      node.on("next", function()
+        count = count + 1
+        return { type = "next_ok", count = count }
+      end)]]), {}
+    for i = 1, 20000 do
+      lines[i] = talk.message({ type = "next", msg_id = i + 1 })
+    end
+    local replies = talk.to(script, lines).replies
+    assert.equal(#lines, #replies)
+    for _, reply in ipairs(replies) do
+      assert.equal(reply.body.in_reply_to, reply.body.count)
+    end
+  end)
+end)
