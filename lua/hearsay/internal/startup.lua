@@ -26,9 +26,10 @@ local running = coroutine.running
 ---@field last_on_init function? runs after those
 ---@field unfinished_inits table<thread, integer?> the coroutines of those that have begun, and not
 ---   returned, each with its function's place in `on_init`
----@field failure string? why the node serves nothing, once one of the functions has raised
-local startup = { on_init = {}, unfinished_inits = {} }
+---@field has_id boolean whether the node has taken its `init`
+local startup = { on_init = {}, unfinished_inits = {}, has_id = false }
 
+local has_failed, first_error = false, nil -- recording them needs no memory, which may be the cause
 local start_ended = node.condition()
 local waiting_requests = 0
 local is_reported = false -- whether the node's health says that the start has not ended
@@ -59,15 +60,21 @@ local function warn_of_arguments()
   end
 end
 
+--- Returns why the node serves nothing, if its start has failed.
+---@return string?
+function startup.failure()
+  return has_failed and "a function given to on_init failed: " .. first_line(first_error) or nil
+end
+
 local function is_starting()
-  return not startup.failure and next(startup.unfinished_inits) ~= nil
+  return not has_failed and next(startup.unfinished_inits) ~= nil
 end
 
 -- Lets the waiting requests go on, once the last function has returned or one has failed.
 local function end_start()
   start_ended:notify()
-  if startup.failure then
-    node.set_serving(false, startup.failure, PART)
+  if has_failed then
+    node.set_serving(false, startup.failure(), PART)
   elseif is_overdue then
     node.set_serving(true, nil, PART)
   elseif is_reported then
@@ -75,23 +82,24 @@ local function end_start()
   end
 end
 
+-- Records how a part of the start has ended. After `error()`, only the unfinished task shows that.
+local guard = setmetatable({}, { __close = function(_, err)
+  if not has_failed and (err ~= nil or startup.unfinished_inits[running()]) then
+    has_failed, first_error = true, err
+  end
+  if not is_starting() then
+    end_start()
+  end
+end })
+
 -- Calls one function of on_init, and records how it ends. An error goes on to the host, which logs
 -- it with its traceback.
 ---@param place integer
 local function call(place)
-  local has_returned = false
-  local _ <close> = setmetatable({}, { __close = function(_, err)
-    if not has_returned and not startup.failure then
-      startup.failure = "a function given to on_init failed" -- in case memory has run out
-      startup.failure = startup.failure .. ": " .. first_line(err)
-    end
-    if not is_starting() then
-      end_start()
-    end
-  end })
+  local _ <close> = guard
   startup.unfinished_inits[running()] = place
   startup.on_init[place]()
-  startup.unfinished_inits[running()], has_returned = nil, true
+  startup.unfinished_inits[running()] = nil
 end
 
 -- Runs each function of on_init until it ends or waits, and then replies. Stops at a failure.
@@ -100,7 +108,7 @@ local function run_on_init(msg)
   startup.on_init[#startup.on_init + 1] = startup.last_on_init
   for place in ipairs(startup.on_init) do
     host.spawn_next(function()
-      if not startup.failure then
+      if not has_failed then
         call(place)
       end
     end)
@@ -110,7 +118,7 @@ local function run_on_init(msg)
       is_reported = true
       host.report_serving(PART, "catches up") -- a live cluster sends its clients to other nodes
     end
-    node.reply(msg, startup.failure and { type = "error", code = CRASH, text = startup.failure }
+    node.reply(msg, has_failed and { type = "error", code = CRASH, text = startup.failure() }
       or { type = "init_ok" })
   end)
 end
@@ -142,7 +150,7 @@ end
 --- Whether a new request may run at once: the start has ended well, and no earlier request waits.
 ---@return boolean
 function startup.is_serving()
-  return not startup.failure and waiting_requests == 0 and not is_starting()
+  return not has_failed and waiting_requests == 0 and not is_starting()
 end
 
 --- Makes a client's request wait until the start has ended, and earlier requests have begun.
@@ -155,10 +163,10 @@ function startup.admit()
     node.sleep(0) -- queues it behind the requests that have just been woken
   end
   waiting_requests = waiting_requests - 1
-  local why = startup.failure or is_starting() and why_overdue()
+  local why = startup.failure() or is_starting() and why_overdue()
   if not why then
     return nil
-  elseif not startup.failure and not is_overdue then
+  elseif not has_failed and not is_overdue then
     is_overdue = true
     node.log("hearsay: warning clients get error 11, since " .. why)
     node.set_serving(false, why, PART)
@@ -177,6 +185,8 @@ function startup.init(msg)
   end
   node.id, node.ids, node.peers = cluster.id, cluster.copy_ids(), cluster.copy_peers()
   host.set_id(cluster.id, place - 1, #cluster.ids, cluster.ids)
+  startup.has_id = true
+  local _ <close> = guard -- a lack of memory may end the start before it has begun
   watch.begin_messages(place)
   pcall(warn_of_arguments)
   run_on_init(msg)

@@ -15,7 +15,8 @@ local SCRIPT = [[
   node.on("add", function()
     local ok, err = group:change(1)
     return ok and { type = "add_ok", sum = sum }, err
-  end)]]
+  end)
+  node.on("add at n2", function() return node.rpc("n2", { type = "add" }, 5) end)]]
 
 local sh = dofile("tests/helpers/shell.lua").open(teardown)
 
@@ -36,7 +37,7 @@ end
 describe("Raft's replay", function()
   for _, setup in ipairs({ "set_up()", "node.sleep(0.2) set_up()", "node.after(0.2, set_up)",
     "node.spawn(set_up)", "set_up() assert(group:read())",
-    "node.sleep(0.2) set_up() while true do node.sleep(1) end" }) do
+    "node.sleep(0.2) set_up() node.sleep(2)" }) do
     it("follows the setup " .. setup, function()
       for _, change in ipairs({ "", " node.log('changed')" }) do
         local nodes = restart(setup, setup .. change)
@@ -59,6 +60,11 @@ describe("a restarted follower", function()
     end
   end
 
+  -- A client's own request would wait for on_init, so a peer forwards it.
+  local function add_at_n2(nodes)
+    return nodes:ask("n0", { type = "add at n2" })
+  end
+
   -- Returns a cluster in which n2 has applied some changes, and is down.
   local function without_n2(setup, seconds, count)
     local nodes = testing.start(sh:write("follower.lua", SCRIPT:format(setup)),
@@ -76,23 +82,23 @@ describe("a restarted follower", function()
     { "node.sleep(12) set_up()", applied = 7, seconds = 14 },
     { "node.after(2, set_up)", applied = 7 },
     { "node.sleep(2) set_up() assert(group:read())", applied = 7 },
-    { "node.sleep(2) set_up() while true do node.sleep(1) end", applied = 7 },
+    { "node.sleep(2) set_up() while node.id == 'n2' do node.sleep(1) end", applied = 7 },
   }) do
     it(("skips nothing after %d changes, with %s"):format(case.applied, case[1]), function()
       local nodes = without_n2(case[1], case.seconds or 3, case.applied)
       add(nodes, 7 - case.applied)
       nodes:start("n2")
       nodes:run(1)
-      assert.equal(11, select(2, nodes:ask("n2", { type = "add" })).code)
+      assert.equal(11, select(2, add_at_n2(nodes)).code)
       nodes:run(case.seconds or 5)
-      assert.equal(16, assert(nodes:ask("n2", { type = "add" })).sum)
+      assert.equal(16, assert(add_at_n2(nodes)).sum)
       assert.not_matches("nobody to reply to", nodes:log("n2"))
     end)
   end
 
   for _, case in ipairs({
     { "set_up() node.sleep(1) assert(group:read())", seconds = 1.5 },
-    { "set_up() while true do node.sleep(1) end", seconds = 11 },
+    { "set_up() while node.id == 'n2' do node.sleep(1) end", seconds = 11 },
   }) do
     it("passes an entry that raises on all nodes, with " .. case[1], function()
       local nodes = without_n2(case[1], 2, 5)
@@ -100,7 +106,7 @@ describe("a restarted follower", function()
       add(nodes, 1)
       nodes:start("n2")
       nodes:run(case.seconds)
-      assert.equal(14, assert(nodes:ask("n2", { type = "add" })).sum)
+      assert.equal(14, assert(add_at_n2(nodes)).sum)
       assert.not_matches("nobody to reply to", nodes:log("n2"))
     end)
   end
