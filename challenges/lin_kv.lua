@@ -66,6 +66,7 @@ function operations.cas(key, from, to)
 end
 
 local group = raft.start {
+  name = "lin-kv",
   apply = function(operation) return operations[operation[1]](table.unpack(operation, 2)) end,
   state = values,
   window = policy.window, election = policy.election, durable = policy.durable,

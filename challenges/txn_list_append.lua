@@ -51,6 +51,7 @@ local function run(operations)
 end
 
 local group = raft.start {
+  name = "txn-list-append",
   apply = run,
   state = lists,
   window = policy.window, election = policy.election, deadline = policy.deadline,

@@ -41,7 +41,7 @@ local function apply(op)
   return { type = op.kind .. "_ok", token = holder }
 end
 
-group = raft.start { apply = apply, durable = true, snapshot = policy.snapshot,
+group = raft.start { name = "lock", apply = apply, durable = true, snapshot = policy.snapshot,
   save = function() return state end,
   load = function(saved) state = saved end,
 }

@@ -7,7 +7,9 @@ local comparison = require "hearsay.raft.guards.comparison"
 local history = require "hearsay.raft.guards.history"
 local node = require "hearsay"
 local rescue = require "hearsay.raft.guards.rescue"
+local service = require "hearsay.raft.guards.service"
 local setup = require "hearsay.raft.guards.setup"
+local succession = require "hearsay.raft.guards.succession"
 local verdict = require "hearsay.raft.guards.verdict"
 local versions = require "hearsay.raft.guards.versions"
 
@@ -21,6 +23,8 @@ local versions = require "hearsay.raft.guards.versions"
 ---@field checkpoints raft.Checkpoints Takes snapshots early, so that no entry is applied again.
 ---@field setup raft.Setup Retries entries that failed because on_init had not finished.
 ---@field versions raft.Versions Upgrades the data once every server runs a newer script.
+---@field succession? raft.Succession Keeps a changed script from serving what it has replayed after
+---  a crash, if the server is durable.
 ---@field private machine raft.Machine
 local Guards = {}
 Guards.__index = Guards
@@ -41,18 +45,52 @@ function Guards:read_journal(log)
 end
 
 --- Creates the other guards, once the server has its log and its machine. Raises if the data on
---- disk is too new for the script.
+--- disk belongs to another service, or is too new for the script.
 ---@param server raft.Server
 function Guards:start(server)
   self.machine = server.machine
   self.agreement = node.is_checked
     and require("hearsay.raft.guards.agreement").new(server.machine.state, server.options.apply)
+  self.versions = versions.new(server, self.history)
+  if self.history then
+    service.check(server.log, self.history, server.options.name)
+    self.succession = succession.read(server, self.versions:check_disk())
+  end
   self.checkpoints = checkpoints.new(server, self)
   self.comparison = comparison.start(server, self)
   self.verdict = verdict.new(server, self)
   self.setup = setup.new(server, self.history)
-  self.versions = versions.new(server, self.history)
-  self.versions:check_disk()
+end
+
+--- Records in the journal whose data it now holds. The server calls this before it votes or accepts
+--- entries. Raises if the server needs a peer's state, and has no peers.
+function Guards:take_part()
+  local server = self.machine.server
+  if self.history then
+    assert(self.succession):begin()
+    service.claim(server.log, self.history, server.options.name)
+  end
+end
+
+--- Call this once the log has a leader's snapshot, and the machine has begun to load it.
+function Guards:after_install()
+  self.verdict:after_install()
+  if self.succession then
+    self.succession:after_install()
+  end
+end
+
+--- Whether the state comes from a replay that must not be used. This server must then not serve,
+--- lead or save its state.
+---@return boolean
+function Guards:distrusts_replay()
+  return self.succession ~= nil and self.succession.is_waiting
+end
+
+--- Why the guards keep this server from serving, if they do. The text continues "this node".
+---@return string?
+function Guards:why_unavailable()
+  return self.succession and self.succession:why_unavailable() or self.verdict:why_unavailable()
 end
 
 --- The log calls this before the leader's entries or snapshot replace the entries after an index.
@@ -60,6 +98,9 @@ end
 function Guards:before_overwrite(index)
   if self.history then
     self.history:rewind(index)
+  end
+  if self.succession then
+    self.succession:before_overwrite(index)
   end
 end
 
@@ -80,7 +121,10 @@ end
 ---@return string? why continues "this node"
 function Guards:why_refuse(deadline)
   local trouble = self.machine:why_unavailable()
-  if trouble and self.verdict.is_outvoted then
+  if trouble and self:distrusts_replay() then
+    assert(self.succession):await_state(deadline)
+    trouble = self.machine:why_unavailable()
+  elseif trouble and self.verdict.is_outvoted then
     self.verdict:await_repair(deadline)
     trouble = self.machine:why_unavailable()
   end
@@ -107,6 +151,9 @@ end
 ---@param leader string
 ---@return boolean
 function Guards:wants_state_of(leader)
+  if self:distrusts_replay() then
+    return assert(self.succession):wants_state()
+  end
   return self.verdict.is_outvoted and self.verdict:wants_state_of(leader)
 end
 
@@ -141,6 +188,9 @@ end
 function Guards:try_checkpoint(is_forced)
   if is_forced or self.checkpoints:is_affordable() then
     pcall(self.checkpoints.take, self.checkpoints)
+  end
+  if is_forced and self.succession then
+    pcall(self.succession.note_stop, self.succession)
   end
 end
 

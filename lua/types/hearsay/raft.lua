@@ -8,6 +8,7 @@
 ---
 ---    local values = {} -- the state is saved as JSON, so its keys are strings
 ---    local group = raft.start {
+---      name = "values", -- a node refuses to start on the data of another service
 ---      apply = function(change) values[change[1]] = change[2] end, -- runs at every node
 ---      save = function() return values end,
 ---      load = function(saved) values = saved end,
@@ -45,6 +46,7 @@
 ---    local owners = {} -- by the name of a lock
 ---    local group -- declared first, since `apply` uses it
 ---    group = raft.start {
+---      name = "locks",
 ---      apply = function(op)
 ---        if op.expire then
 ---          owners[op.expire] = nil
@@ -109,6 +111,11 @@
 ---unknown operation. And it refuses if `save` drops or alters data that `load` has just got,
 ---unless the script has a higher version than that data.
 ---
+---A crash can leave changes that no snapshot has. If the script or its parameters have changed
+---since, and its version is not higher, the node takes the state from a peer. If no peer has it,
+---the node refuses to serve, until it gets the earlier script or a higher version. An edit of
+---comments does not count as a change.
+---
 ---**Comparing replicas.** All nodes must compute the same state. The simulator compares their
 ---results and states. It also calls `save` and `load` and takes snapshots early in a run, so that a
 ---short test finds bugs in them. Nodes compare their whole states periodically, and report a
@@ -139,6 +146,7 @@
 local raft = {}
 
 ---@class hearsay.raft.start.options
+---@field name? string names the service, such as "locks". A durable node stores the name with its data, and then refuses to start with a script that has another name, or none
 ---@field apply fun(operation:any):any,any applies an operation to the state, and returns the result. To reject the operation, it returns nil and an error of hearsay.errors, or raises that error. It must depend only on the operation, the state and `group:time()`, and must not wait. The operation is a copy, so `apply` may keep or modify it
 ---@field save? fun():any returns the state, which must be JSON
 ---@field load? fun(saved:any) replaces the state by a saved one

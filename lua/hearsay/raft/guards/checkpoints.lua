@@ -34,6 +34,7 @@ local checkpoints = {}
 function checkpoints.new(server, guards)
   local history = guards.history
   local is_new_script = history and (history.scripts.current or history.script) ~= history.script
+    and not assert(guards.succession).is_same_code
   return setmetatable({ server = server, guards = guards, changed = 0, polled = 0,
     paid_at = node.now(),
     inherited = history and is_new_script and history.inherited or 0 }, Checkpoints)

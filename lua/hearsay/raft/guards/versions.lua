@@ -44,6 +44,7 @@ function Versions:why_too_new(version)
 end
 
 --- Raises if the data on disk has been upgraded to a higher version than the script's.
+---@return integer version of that data
 function Versions:check_disk()
   local log = self.server.log
   local version = snapshot_text.version(log)
@@ -55,6 +56,7 @@ function Versions:check_disk()
   if why then
     error("raft: this node does not start, since " .. why, 0)
   end
+  return version
 end
 
 ---@param peer raft.Peer

@@ -9,6 +9,7 @@ local flow = require "hearsay.flow"
 local json = require "hearsay.json"
 local long_json = require "hearsay.internal.long_json"
 local node = require "hearsay"
+local schedule = require "hearsay.raft.machine.schedule"
 local text_parts = require "hearsay.internal.text_parts"
 
 local STEP_BYTES = 512 << 10
@@ -124,6 +125,14 @@ end
 ---@return integer
 function snapshot_text.version(log)
   return log.snapshot.index > 0 and open(log.snapshots, log.snapshot, false).version or 0
+end
+
+--- Returns the time at which the first operation in the schedule of the log's snapshot is due.
+---@param log raft.Log
+---@return integer?
+function snapshot_text.first_due_us(log)
+  local head = log.snapshot.index > 0 and open(log.snapshots, log.snapshot, false) or {}
+  return schedule.new(head.schedule):next_us()
 end
 
 --- Replaces the script's state with the contents of a snapshot.

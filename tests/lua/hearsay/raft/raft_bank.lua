@@ -18,10 +18,11 @@ local function listed(ids)
 end
 
 -- Starts killed nodes with some fields of EDIT, besides those that the whole cluster began with.
-function Bank:start(ids, edit)
+-- Then 3 s pass, or `seconds`.
+function Bank:start(ids, edit, seconds)
   write_script(self.sh, ("%s, %s"):format(self.edit, edit or ""))
   self.nodes:start(ids)
-  self.nodes:run(3)
+  self.nodes:run(seconds or 3)
 end
 
 -- Ends nodes as SIGTERM does: each is killed when it replies, or when its drain ends.

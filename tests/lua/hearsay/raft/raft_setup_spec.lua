@@ -6,7 +6,7 @@ local testing = require "hearsay.testing"
 local SCRIPT = [[
   local node = require "hearsay"
   local sum, rate = 0, nil
-  local group = require("hearsay.raft").start { durable = true,
+  local group = require("hearsay.raft").start { durable = true, version = VERSION,
     apply = function(n) sum = sum + n * rate end,
     save = function() return sum end, load = function(saved) sum = saved end }
   local function set_up() rate = 2 end
@@ -20,13 +20,18 @@ local SCRIPT = [[
 
 local sh = dofile("tests/helpers/shell.lua").open(teardown)
 
+local function script(setup, version)
+  return (SCRIPT:format(setup):gsub("VERSION", tostring(version)))
+end
+
+-- A changed script has a version, since it may not replay the entries of a crash without one.
 local function restart(before, after)
-  local first = testing.start(sh:write("before.lua", SCRIPT:format(before)), { strict = true })
+  local first = testing.start(sh:write("before.lua", script(before)), { strict = true })
   first:run(1)
   for _ = 1, 7 do -- the simulator takes its last snapshot after four
     assert(first:ask("n0", { type = "add" }))
   end
-  local nodes = testing.start(sh:write("after.lua", SCRIPT:format(after)),
+  local nodes = testing.start(sh:write("after.lua", script(after, after ~= before and 1 or nil)),
     { init = false, strict = false })
   nodes:kill("n0")
   nodes:file("n0", "raft.log", first:file("n0", "raft.log"))
@@ -67,7 +72,7 @@ describe("a restarted follower", function()
 
   -- Returns a cluster in which n2 has applied some changes, and is down.
   local function without_n2(setup, seconds, count)
-    local nodes = testing.start(sh:write("follower.lua", SCRIPT:format(setup)),
+    local nodes = testing.start(sh:write("follower.lua", script(setup)),
       { nodes = 3, strict = false })
     nodes:run(seconds)
     add(nodes, count)

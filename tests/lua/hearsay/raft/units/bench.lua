@@ -102,6 +102,12 @@ function bench.disk_of(host)
   return json.encode(all, true)
 end
 
+-- Records a clean stop whose checkpoint has failed, so that the next script replays the entries.
+function methods.note_stop(host)
+  local succession = host.server.machine.guards.succession
+  host:call(function() succession:note_stop() end)
+end
+
 -- Opens Raft's log without a server.
 function methods.open_log(host, is_durable)
   local guards = host:require("hearsay.raft.guards").new()

@@ -4,9 +4,10 @@ local bench = dofile("tests/lua/hearsay/raft/units/bench.lua")
 
 local commit = bench.commit
 
-local function start(earlier, script)
+local function start(earlier, script, code)
   local host, server = bench.start({ durable = true, election = 1e4 }, {
-    stored = earlier and earlier.disk.stored, before = function(own) own.script = script end })
+    stored = earlier and earlier.disk.stored,
+    before = function(own) own.script, own.code = script, code end })
   return host, server.machine.guards.checkpoints
 end
 
@@ -59,8 +60,10 @@ describe("a Raft server takes a checkpoint", function()
   end)
 
   it("for the entries of an earlier run only if the script is the same", function()
-    for script, index in pairs({ first = 2, changed = 0 }) do
-      local host = commit(start(commit(start(), 2), script), 2)
+    for script, index in pairs({ first = 2, commented = 2, changed = 0 }) do
+      local earlier = commit(start(), 2)
+      earlier:note_stop()
+      local host = commit(start(earlier, script, script == "changed" and script or nil), 2)
       host:run(3)
       assert.equal(index, saved(host))
       commit(host, 3):run(3)

@@ -17,6 +17,7 @@ local function start(earlier, setup)
       host.node.id, host.cluster.keeps_disks = setup.id or "n0", not setup.is_new
       scripts = scripts + 1
       host.script, host.is_setting_up = setup.script or "script " .. scripts, setup.is_setting_up
+      host.code = setup.code
       host.cluster.earlier_count = setup.earlier_count
       function options.apply(value)
         if host.unknown[value] then
@@ -63,7 +64,9 @@ describe("Raft's replay", function()
   end)
 
   it("refuses an old error once a better script has applied the entry", function()
-    local fixed = start(commit(start(nil, NO_2), 3))
+    local faulty = commit(start(nil, NO_2), 3)
+    faulty:note_stop()
+    local fixed = start(faulty, { code = "fixed" })
     fixed:run(1.1)
     fixed:run(1.1)
     assert.equal(2, fixed.disk.stored:count("applied"))
