@@ -16,7 +16,8 @@
 --     list_committed_offsets {keys}    -> list_committed_offsets_ok {offsets}
 --
 -- If any part of a request is malformed, such as one offset of several, the whole request gets
--- error 12 and changes nothing.
+-- error 12 and changes nothing. So does a `send` whose key and message are too long for the reply
+-- to a poll: see `flow.capacity`.
 -- @module hearsay.kafka
 
 local brief = require "hearsay.brief"
@@ -69,6 +70,19 @@ local function check_keys(body)
   end
 end
 
+-- Refuses a message that no reply to a poll could carry, since it would block its key for good. It
+-- may have fitted into its request, since a reply has more fields and may spell out numbers.
+local function check_message(body)
+  local capacity = flow.capacity()
+  if intake.check_depth(body.msg) + intake.check_depth(body.key) > capacity then
+    local bytes = #json.encode(body.msg) + #json.encode(body.key)
+    if bytes > capacity then
+      error(errors.new("malformed_request", ("send: the key and the message have %d bytes, and the "
+        .. "reply to a poll has room for %d"):format(bytes, capacity)), 0)
+    end
+  end
+end
+
 --- Registers the handlers of the four requests.
 -- @tparam table script functions that answer them; like handlers they may wait and raise errors
 -- @tparam fun(key:string,value:any,msg:message):integer?,any script.send stores a message, and
@@ -116,7 +130,7 @@ function kafka.serve(script)
   end
 
   node.on("send", { key = "string", msg = "any" }, function(msg)
-    intake.check_depth(msg.body.msg)
+    check_message(msg.body)
     intake.check_memory()
     local offset, err = given("send")(msg.body.key, msg.body.msg, msg)
     if offset then

@@ -17,6 +17,30 @@ local function filled(script, sizes, count)
     offsets
 end
 
+describe("a send", function()
+  local LINE = 20000
+
+  for _, script in ipairs({ "kafka_5a", "kafka_5c", "variants/kafka_5c_durable" }) do
+    it("to " .. script .. " is refused if no poll could carry it", function()
+      local nodes = testing.start("challenges/" .. script .. ".lua",
+        { nodes = script == "kafka_5a" and 1 or 2, max_line = LINE })
+      local function send(key, message)
+        return nodes:ask("n0", { type = "send", key = key, msg = message })
+      end
+      local numbers = json.raw("[" .. ("1e10,"):rep(2000) .. "1]") -- a reply spells them out
+      for key, message in pairs({ a = ("x"):rep(LINE - 100), b = numbers,
+        [("k"):rep(LINE // 2)] = ("x"):rep(LINE // 2 - 100) }) do
+        assert.equal(12, select(2, send(key, message)).code)
+      end
+      assert(send("a", ("x"):rep(LINE - 600)))
+      nodes:run(3)
+      local reply = assert(nodes:ask("n0", { type = "poll", offsets = { a = 0, b = 0 } }))
+      assert.same({ 1, true }, { #reply.msgs.a, #json.encode(reply) < LINE })
+      assert.is_nil(reply.msgs.b)
+    end)
+  end
+end)
+
 describe("a poll", function()
   for _, script in ipairs({ "kafka_5a", "kafka_5b", "kafka_5c", "variants/kafka_5c_durable" }) do
     it("of " .. script .. " shares its bytes among the keys, and skips nothing #slow", function()

@@ -229,15 +229,17 @@ describe("durable 5c", function()
   end
 
   it("gets back a message that is too long for one reply", function()
-    local nodes = start("variants/kafka_5c_durable", { nodes = 2, max_line = 4000 })
-    local copy, sent = nodes:file("n0", "kafka.log"), { ("€\""):rep(2000), 2, 3 }
+    local earlier = start("variants/kafka_5c_durable", { nodes = 2 }) -- before the limit was set
+    local copy, sent = earlier:file("n0", "kafka.log"), { ("€\""):rep(2000), 2, 3 }
     for _, message in ipairs(sent) do
-      assert(send(nodes, "n1", message))
-      nodes:run(2)
+      assert(send(earlier, "n1", message))
+      earlier:run(2)
     end
-    nodes:kill("n0")
+    local nodes = start("variants/kafka_5c_durable", { nodes = 2, max_line = 4000 })
+    nodes:kill(nodes.ids)
     nodes:file("n0", "kafka.log", copy)
-    nodes:start("n0")
+    nodes:file("n1", "kafka.log", earlier:file("n1", "kafka.log"))
+    nodes:start(nodes.ids)
     nodes:run(5)
     assert.same(sent, messages(nodes, "n0"))
   end)

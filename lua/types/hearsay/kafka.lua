@@ -19,7 +19,8 @@
 ---    list_committed_offsets {keys}    -> list_committed_offsets_ok {offsets}
 ---
 ---If any part of a request is malformed, such as one offset of several, the whole request gets
----error 12 and changes nothing.
+---error 12 and changes nothing. So does a `send` whose key and message are too long for the reply
+---to a poll: see `flow.capacity`.
 ---@class hearsay.kafka
 local kafka = {}
 
