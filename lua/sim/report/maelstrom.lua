@@ -80,7 +80,7 @@ return function(folder)
   if problems[1] then
     add_problems(built, problems)
   end
-  built.faults = json.array(maelstrom_run.partitions(folder, run.duration_us))
+  built.faults = json.array(maelstrom_run.faults(folder, run.duration_us))
   if not stored.counts then
     built.net, built.figures.servers = nil, stored.figures.servers
   end

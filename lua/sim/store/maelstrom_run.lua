@@ -1,4 +1,4 @@
---- Reads the folder of a run that Maelstrom stored: its log, its results and its partitions.
+--- Reads the folder of a run that Maelstrom stored: its log, its results and its faults.
 --- sim.store.lone_history reads the operations. The messages are in a binary format that we skip.
 
 local crashes = require "sim.program.crashes"
@@ -7,6 +7,7 @@ local failure = require "sim.base.failure"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local marks = require "sim.verdict.marks"
+local sorted = require "hearsay.sorted"
 local system = require "sim.base.system"
 local tree = require "sim.program.tree"
 
@@ -144,22 +145,41 @@ function maelstrom_run.logged_problems(folder)
   return problems
 end
 
---- Reads the partitions from history.edn, as fault windows with the fields that the report draws.
+-- Our name of the fault that each operation of Maelstrom's nemesis begins or ends.
+local BEGINS = { ["start-partition"] = "partition", kill = "kill", pause = "pause" }
+local ENDS = { ["stop-partition"] = "partition", start = "kill", resume = "pause" }
+
+-- Describes the result of a kill or a pause, such as {"n1" :killed, "n2" :not-running}.
+---@param statuses table<string, any> by node
+---@return string
+local function describe_victims(statuses)
+  local ids = lists.filter(sorted.keys(statuses), function(id)
+    return statuses[id] == "killed" or statuses[id] == "paused"
+  end)
+  return ids[1] and format.clean(("%s %s"):format(table.concat(ids, " "), statuses[ids[1]]))
+    or "no running node"
+end
+
+--- Reads the partitions, kills and pauses from history.edn, as fault windows with the fields that
+--- the report draws. Each operation of the nemesis has two lines: its request and its result.
 ---@param folder string
 ---@param end_us integer the time at which the run ended
 ---@return table[]
-function maelstrom_run.partitions(folder, end_us)
-  local windows, open = {}, nil
+function maelstrom_run.faults(folder, end_us)
+  local windows, open = {}, {}
   for line in io.lines(folder .. "/history.edn") do
     local entry = line:find(":process :nemesis", 1, true) and map_in(line) or {}
     local time_us = math.min(end_us, (number_at(entry, "time") or 0) // 1000)
-    if entry.f == "start-partition" and not open then
-      open = { number = #windows + 1, fault = "partition", from_us = time_us, to_us = end_us,
-        text = type(entry.value) == "string" and entry.value or "partition" }
-      table.insert(windows, open)
-    elseif entry.f == "stop-partition" and open then
-      open.to_us = time_us
-      open = nil
+    local begun, ended = BEGINS[entry.f], ENDS[entry.f]
+    if begun and not open[begun] then
+      open[begun] = { number = #windows + 1, fault = begun, from_us = time_us, to_us = end_us,
+        text = type(entry.value) == "string" and entry.value or begun }
+      table.insert(windows, open[begun])
+    elseif begun and begun ~= "partition" and type(entry.value) == "table" then
+      open[begun].text = describe_victims(entry.value)
+    elseif open[ended] then
+      open[ended].to_us = time_us
+      open[ended] = nil
     end
   end
   return windows

@@ -87,6 +87,24 @@ describe("a run that Maelstrom stored", function()
       { #data.faults, data.faults[1].from_us, data.faults[1].to_us })
   end)
 
+  it("shows its kills and pauses, which may overlap", function()
+    local lines = { sh:read(RUN .. "history.edn") }
+    for i, op in ipairs({ ":pause, :value :all", ':pause, :value {"n0" :paused}',
+      ":kill, :value nil", ':kill, :value {"n2" :killed, "n1" :killed, "n0" :not-running}',
+      ":resume, :value :all", ':resume, :value {"n0" :resumed}', ":start, :value :all" }) do
+      table.insert(lines, ("{:type :info, :f %s, :time %d, :process :nemesis}")
+        :format(op, 3100000000 + i * 1000))
+    end
+    sh:write(RUN .. "history.edn", table.concat(lines, "\n"))
+    sim("report")
+    local shown = {}
+    for i, fault in ipairs(data_of(RUN .. "report.html").faults) do
+      shown[i] = ("%s: %s, %d us"):format(fault.fault, fault.text, fault.to_us - fault.from_us)
+    end
+    assert.same({ "pause: n0 paused, 4 us", "kill: n1 n2 killed, 4 us" },
+      { table.unpack(shown, 2) })
+  end)
+
   it("is not shown as valid unless Maelstrom agrees", function()
     for results, mark in pairs({ ["{:valid? false}"] = "INVALID", [""] = "UNKNOWN" }) do
       sh:write(RUN .. "results.edn", results)
