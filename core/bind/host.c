@@ -18,6 +18,7 @@
 #include "script/require.h"
 #include "script/shared.h"
 #include "script/watchdog.h"
+#include "wire/envelope.h"
 
 /* serve(dispatch, types, handlers): see struct node. */
 static int serve(lua_State *L)
@@ -57,6 +58,21 @@ static int set_id(lua_State *L)
   lua_settop(L, 4);
   n->ids = luaL_ref(L, LUA_REGISTRYINDEX);
   return message_set_id(n, bind_check_slice(L, 1)) == 0 ? 0 : luaL_error(L, "out of memory");
+}
+
+/* envelope_id(): the `id` beside the src, dest and body of the message that has just come, or nil.
+ * It reads the line again, so that other messages pay nothing for it. */
+static int envelope_id(lua_State *L)
+{
+  struct envelope e = {};
+  struct error ignored;
+  const bool has_id = envelope_read(&e, node_of(L)->line, &ignored) == 0 && e.has_id;
+  const int64_t id = e.id;
+  envelope_free(&e);
+  if (!has_id)
+    return 0;
+  lua_pushinteger(L, id);
+  return 1;
 }
 
 /* find_shared(ids, id): the place of the id, if the list is shared. */
@@ -217,6 +233,7 @@ int bind_host(lua_State *L)
                                        {"check_memory", check_memory},
                                        {"contents", contents},
                                        {"copy_shared", copy_shared},
+                                       {"envelope_id", envelope_id},
                                        {"every_from", every_from},
                                        {"find_shared", find_shared},
                                        {"hand_over", hand_over},

@@ -76,6 +76,10 @@ static int read_field(struct envelope *e, struct json_reader *r, struct slice ke
       return -1;
     if (field == BODY)
       e->body = (struct slice){r->text + begin, json_position(r) - begin};
+    if (field == ID) {
+      e->has_id = !n.is_double && !n.is_wide;
+      e->id = n.integer;
+    }
     is_right = !n.is_double;
   } else if (json_skip(r) != 0) {
     return -1;

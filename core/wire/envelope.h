@@ -17,6 +17,8 @@ struct envelope {
   struct slice body;        /* text of the object, in the line */
   int has_msg_id, is_reply; /* whether the body has an integer for each of the next two */
   int64_t msg_id, in_reply_to;
+  bool has_id; /* whether the envelope has an `id` that fits into the next field */
+  int64_t id;
   struct bytes names; /* private: decoded strings */
 };
 

@@ -52,8 +52,9 @@ function node.on_init(fn) end
 
 ---Whether all nodes are known to have started. Check it before a timer writes to another node:
 ---Maelstrom stops reading a node that writes to one that has not started. Under Maelstrom it is
----true from the first message after `init` on. The simulator does the same in a run that
----Maelstrom could make. Otherwise Hearsay's own hosts say in `init` when it holds.
+---true from the first message after `init` on, and at once after a restart. The simulator does the
+---same in a run that Maelstrom could make. Otherwise Hearsay's own hosts say in `init` when it
+---holds.
 ---@return boolean
 function node.all_started() end
 

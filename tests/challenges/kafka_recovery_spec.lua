@@ -93,13 +93,15 @@ describe("a starting node of durable 5c", function()
     end)
   end
 
-  it("takes an empty disk for a first start under Maelstrom", function()
+  it("takes an empty disk for a first start only if Maelstrom's init proves it #slow", function()
     local shell = dofile("tests/helpers/shell.lua")
-    local lines = shell.output(([[d=$(mktemp -d); printf '%%s\n' '%s' '%s' |
-      ./node --data "$d" %s; rm -r "$d"]]):format('{"src":"c0","dest":"n0","body":{"type":"init",'
-      .. '"msg_id":1,"node_id":"n0","node_ids":["n0","n1"]}}',
-      '{"src":"c1","dest":"n0","body":{"type":"send","msg_id":1,"key":"k","msg":1}}', SCRIPT))
-    assert.matches("send_ok", lines)
+    for id, reply in pairs({ ['"id":0,'] = "send_ok", [""] = "must first hear from n1" }) do
+      local lines = shell.output(([[d=$(mktemp -d); printf '%%s\n' '%s' '%s' |
+        ./node --data "$d" %s; rm -r "$d"]]):format("{" .. id .. '"src":"c0","dest":"n0","body":{'
+        .. '"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0","n1"]}}',
+        '{"src":"c1","dest":"n0","body":{"type":"send","msg_id":1,"key":"k","msg":1}}', SCRIPT))
+      assert.matches(reply, lines)
+    end
   end)
 
   it("lets the others poll while it fetches messages that they all have", function()

@@ -175,6 +175,13 @@ static int resume_node(lua_State *L)
   return set_paused(L, 0);
 }
 
+/* redeliver(id): see network_redeliver. It is private: for sim.run.cluster. */
+static int redeliver(lua_State *L)
+{
+  network_redeliver(world_check_node(L)->endpoint);
+  return 0;
+}
+
 /*** Makes the wall clock of a node wrong.
  * @tparam string id
  * @tparam number offset seconds, positive or negative */
@@ -273,6 +280,7 @@ const luaL_Reg world_control_methods[] = {{"check_id", check_id},
                                           {"mend", mend},
                                           {"pause", pause_node},
                                           {"pipe_time", pipe_time},
+                                          {"redeliver", redeliver},
                                           {"resume", resume_node},
                                           {"skew", skew},
                                           {"drift", drift},

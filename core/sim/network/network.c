@@ -89,6 +89,8 @@ void network_free(struct network *n)
     stop_waiting(e);
     while (e->queue.first != nullptr)
       free_message((struct message *)heap_pop(&e->queue)); /* a message begins with its item */
+    while (e->backlog.first != nullptr)
+      free_message((struct message *)heap_pop(&e->backlog));
     free_message(e->under_way);
   }
   for (struct endpoint *e = n->newest, *next; e != nullptr; e = next) {
@@ -189,6 +191,20 @@ static enum drop_reason why_refused(const struct endpoint *dest, const struct me
   return never_left(m) ? DROP_SENDER_KILLED : DROP_NONE;
 }
 
+/* Drops a message that its receiver has refused, or keeps it for the restart of a killed node. */
+static void refuse(struct endpoint *dest, struct message *m, enum drop_reason reason)
+{
+  constexpr size_t MAX_BACKLOG = 10; /* Maelstrom's max-queue-size */
+  if (reason == DROP_RECEIVER_DOWN && dest->network->options.is_maelstroms &&
+      dest->backlog_count < MAX_BACKLOG) {
+    dest->backlog_count++;
+    heap_insert(&dest->backlog, &m->item, m->item.deadline_us);
+    return;
+  }
+  note_drop(dest->network, transit_of(m, dest), reason);
+  free_message(m);
+}
+
 /* Dequeues the earliest message that is due by then, or returns NULL. Drops the messages before it
  * that cannot be delivered. */
 static struct message *take(struct endpoint *dest, int64_t due_us)
@@ -198,8 +214,7 @@ static struct message *take(struct endpoint *dest, int64_t due_us)
     const enum drop_reason reason = why_refused(dest, m);
     if (reason == DROP_NONE)
       return m;
-    note_drop(dest->network, transit_of(m, dest), reason);
-    free_message(m);
+    refuse(dest, m, reason);
   }
   return nullptr;
 }
@@ -297,9 +312,11 @@ static void arrive(struct event *self)
   dest->under_way = nullptr;
   if (m != nullptr && begin_download(dest, m))
     m = nullptr;
-  if (m != nullptr && dest->is_closed) /* it was closed while it waited for this message */
-    note_drop(n, transit_of(m, dest), closed_reason(dest));
-  const struct slice line = m != nullptr && !dest->is_closed ? line_of(n, m) : (struct slice){};
+  if (m != nullptr && dest->is_closed) { /* it was closed while it waited for this message */
+    refuse(dest, m, closed_reason(dest));
+    m = nullptr;
+  }
+  const struct slice line = m != nullptr ? line_of(n, m) : (struct slice){};
   if (line.data != nullptr && !is_intercepted(dest, m, line)) {
     counts_for(n, m->src, dest)->received++;
     journal_record(n, "recv", m->id, m->src, line, 0);
@@ -324,6 +341,16 @@ void network_set_closed(struct endpoint *e, int is_closed)
     e->uplink.out.free_us = e->uplink.in.free_us = 0;
   }
   network_note_change(e);
+}
+
+void network_redeliver(struct endpoint *e)
+{
+  const int64_t now_us = e->network->schedule->now_us;
+  for (; e->backlog_count > 0; e->backlog_count--) {
+    struct heap_item *item = heap_pop(&e->backlog);
+    heap_insert(&e->queue, item, item->deadline_us > now_us ? item->deadline_us : now_us);
+  }
+  wait_for_next(e);
 }
 
 void network_note_change(const struct endpoint *e)

@@ -35,6 +35,10 @@ int network_put_back(struct endpoint *src, struct endpoint *dest, uint64_t id, s
  * killed node are lost. */
 void network_set_closed(struct endpoint *e, int is_closed);
 
+/* Delivers the backlog of a node that has restarted: up to 10 messages that came while it was down.
+ * Only a network with the option `is_maelstroms` keeps any. */
+void network_redeliver(struct endpoint *e);
+
 /* Only tells the measures that a node was killed or has started. */
 void network_note_change(const struct endpoint *e);
 

@@ -59,6 +59,9 @@ struct endpoint {
   struct heap queue;    /* the messages to this endpoint, ordered by when they are due */
   /* the messages from servers that are held while `is_waiting` is set */
   struct heap early;
+  /* the first messages that came while the node was down, which wait for network_redeliver */
+  struct heap backlog;
+  size_t backlog_count;
   struct message *under_way;  /* the message whose arrival the endpoint waits for */
   struct endpoint *next_same; /* the next endpoint whose name has the same hash */
   struct endpoint *next;      /* the endpoint that was added before this endpoint */
@@ -109,6 +112,8 @@ struct network_options {
   int sleeps_ms;    /* waits above 1 ms are rounded down to whole milliseconds, as in Maelstrom */
   bool is_large;    /* the journal omits the long lines of clients, which would fill it */
   bool has_servers; /* the journal truncates the `data` of the servers' long TCP segments */
+  /* as under Maelstrom, a killed node has a backlog, and a script sees the id of its init */
+  bool is_maelstroms;
 };
 
 struct network {

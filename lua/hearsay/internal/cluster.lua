@@ -12,8 +12,8 @@ local host = package.loaded["hearsay.host"] -- only a node has this module
 ---@field ids string[] the ids of all nodes, in the same order on each node; nil before init
 ---@field peers string[] the ids of the other nodes, in that order; nil before init
 ---@field all_started_at number the time from which every node is known to run
----@field keeps_disks boolean whether the host never replaces a disk. Only Maelstrom is known not to
----@field is_restart boolean whether the simulator has run this node before
+---@field is_first_start boolean whether init proves that the cluster has never run
+---@field is_restart boolean whether init shows that this node may have run before
 ---@field max_line integer bytes of the longest message: --max-line, or less if init says so
 ---@field skips_reloads boolean? whether to leave out the trial of `save` and `load`; see
 ---   sim.diagnosis.reloads
@@ -22,7 +22,7 @@ local host = package.loaded["hearsay.host"] -- only a node has this module
 ---@field regions table<string, string>? the region of each node; see live.regions
 local cluster = {
   all_started_at = math.huge,
-  keeps_disks = false,
+  is_first_start = false,
   is_restart = false,
   max_line = host and host.max_line,
 }
@@ -103,6 +103,20 @@ function cluster.note_all_started()
   cluster.all_started_at = -math.huge
 end
 
+-- Maelstrom numbers all messages of a run from 0, in the envelope's `id`. It injects no fault until
+-- each node has got its init and answered it, which takes two messages for each node. So a lower
+-- number proves that the cluster is only starting. After that many messages, the other nodes run,
+-- and this may be a restart, which no further message need follow.
+---@param number integer? the `id` of init; other hosts send none
+local function learn_from_number(number)
+  if number and number < 2 * #cluster.ids then
+    cluster.is_first_start = true
+  elseif number then
+    cluster.is_restart = true
+    cluster.note_all_started()
+  end
+end
+
 --- Takes the facts from an `init` message.
 ---@param msg table
 ---@param now number the node's clock
@@ -121,7 +135,7 @@ function cluster.learn(msg, now)
   if type(body.all_started_in) == "number" then
     cluster.all_started_at = now + body.all_started_in
   else
-    cluster.keeps_disks = msg.src:find("^c%d+$") ~= nil -- as Maelstrom names its clients
+    learn_from_number(host.envelope_id())
   end
   if math.type(body.max_line) == "integer" and body.max_line > 0 then
     cluster.max_line = math.min(cluster.max_line, body.max_line)

@@ -128,7 +128,8 @@ end
 
 -- Advice if Maelstrom could not run a script with the same options.
 local function for_maelstrom(run, opts)
-  return run.opts.engine.is_script and run.cluster.opts.starts_as_maelstrom
+  local how = run.cluster.opts -- it is lenient if no release of Maelstrom has the run's faults
+  return run.opts.engine.is_script and how.starts_as_maelstrom and not how.lenient
     and maelstrom_start.advice(opts, run.workload) or nil
 end
 

@@ -31,6 +31,14 @@ local function overlaps_itself(run, name)
   return false
 end
 
+--- Whether any of these faults is one that only Maelstrom's main branch has, and no release.
+---@param names string[]
+---@return boolean
+function reach.needs_main_branch(names)
+  return lists.find(names, function(name) return faults.get(name).maelstrom == "main branch" end)
+    ~= nil
+end
+
 --- Lists the faults and conditions of a run that Maelstrom cannot produce.
 ---@param run sim.Run
 ---@return string[]
@@ -38,8 +46,9 @@ function reach.beyond_maelstrom(run)
   local beyond = lists.filter(reach.kinds(run), function(name)
     return not faults.get(name).maelstrom
   end)
-  for _, name in ipairs(faults.of_maelstrom) do
-    if overlaps_itself(run, name) then
+  for _, name in ipairs(reach.kinds(run)) do
+    local how = faults.get(name).maelstrom
+    if how and how ~= "by chance" and overlaps_itself(run, name) then
       beyond[#beyond + 1] = name .. "s that overlap"
     end
   end
@@ -57,7 +66,8 @@ function reach.beyond_maelstrom(run)
   elseif run.layout.has_uneven_links then
     beyond[#beyond + 1] = "links that differ (--network, or latencies in --topology)"
   end
-  if run.opts.disk and not beyond[1] then
+  -- A kill turns the disk on by itself, and Maelstrom's nodes get one with --data.
+  if run.opts.disk and not beyond[1] and not lists.contains(reach.kinds(run), "kill") then
     table.insert(beyond, "disk by default")
   end
   return beyond

@@ -82,7 +82,8 @@
 ---@field is_special boolean? the fault suits only some runs, so it is not in the list of general
 ---   faults, `faults.names`
 ---@field variant_of string? the more general fault of which this fault is a special case
----@field maelstrom "nemesis"|"by chance"|nil whether and how the fault can happen under Maelstrom
+---@field maelstrom "nemesis"|"main branch"|"by chance"|nil whether and how the fault can happen
+---   under Maelstrom. "main branch" means that its nemesis has the fault, but no release does yet
 ---@field engines string[]? the engines that support the fault (sim.engines); default: all but live
 ---@field needs_servers boolean? the fault works only on the nodes of a server file
 ---@field stopped string? the word for nodes that the fault keeps from replying; default: "stopped"

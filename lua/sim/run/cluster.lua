@@ -53,7 +53,8 @@ end
 --     equals the latency
 --   - first_delay: the longest extra delay of the first node, in seconds; default 0
 --   - contend: whether nodes that are still starting delay the later ones, as processes do
---   - starts_as_maelstrom: whether `init` has only Maelstrom's fields, also for a script
+--   - starts_as_maelstrom: whether `init` has only Maelstrom's fields, also for a script, and a
+--     restarted node then gets the first messages that came while it was down
 --   - regions: by id, for a script's graph file or function
 --   - warn: called with the kind, node and text of each warning, see sim.base.warnings
 --   - on_world: called with the world before it has nodes
@@ -74,6 +75,7 @@ function cluster.new(options)
     limits = options.limits, coverage = coverage.attach(),
     lenient = options.lenient or engine.server ~= nil, has_disk = options.disk,
     large = options.is_large, mixed = options.group_of ~= nil,
+    as_maelstrom = options.starts_as_maelstrom,
   })
   if not ok_world then
     return nil, world
@@ -259,9 +261,9 @@ function Cluster:init_one(id, done, all_started_in, is_restart)
   if self.is_script(id) and not self.opts.starts_as_maelstrom then
     body.max_line = self.max_line -- see hearsay.flow
     body.all_started_in = all_started_in or 0 -- see node.all_started
+    body.is_restart = is_restart -- see hearsay.raft.protocol.log
   end
   body.regions = self.is_script(id) and self.regions or nil -- see hearsay.gossip.own_graph
-  body.is_restart = self.is_script(id) and is_restart or nil -- see hearsay.raft.protocol.log
   body.skips_reloads = self.is_script(id) and self.opts.skips_reloads or nil
   for name, value in pairs(self.servers and self.servers.init_fields[id] or {}) do
     body[name] = value
@@ -295,6 +297,9 @@ function Cluster:restart(id)
   self:record(id, "started")
   assert(self.world:start(id))
   self:init_one(id, function(wrong)
+    if not wrong and self.opts.starts_as_maelstrom then
+      self.world:redeliver(id)
+    end
     if not wrong and self.repeats_setup and self.setup
       and (self.client_nodes == self.nodes or lists.contains(self.client_nodes, id)) then
       self.has_repeated_setup = true

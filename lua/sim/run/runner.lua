@@ -189,6 +189,16 @@ local function is_maelstroms(opts)
     and not nemeses.has(opts, function(fault) return fault.maelstrom ~= "nemesis" end)
 end
 
+-- Whether nodes start and restart as under Maelstrom. This includes runs with kills and pauses,
+-- which its main branch has.
+local function starts_as_maelstrom(opts)
+  return opts.engine.is_simulated and opts.recovery == nil and has_maelstroms_options(opts)
+    and (not opts.workload or workloads.is_maelstroms(opts.workload))
+    and not nemeses.has(opts, function(fault)
+      return fault.maelstrom ~= "nemesis" and fault.maelstrom ~= "main branch"
+    end)
+end
+
 -- Returns the command that starts the nodes of a run, or of one group of a mixed cluster.
 local function node_command(opts, folder)
   local command = folder:command(opts)
@@ -209,7 +219,7 @@ local function new_cluster(opts, folder, layout, log, on_world)
     head_of_line = opts.head_of_line and not layout.has_uneven_links, is_large = layout.is_large,
     spread = math.min(engine.start_time * #opts.nodes, STARTING_ALL),
     first_delay = engine.first_delay, contend = not engine.is_virtual,
-    starts_as_maelstrom = not is_beyond_maelstrom and has_maelstroms_options(opts),
+    starts_as_maelstrom = starts_as_maelstrom(opts),
     lenient = is_beyond_maelstrom, regions = layout.net and layout.net.region_of,
     warn = function(kind, node, text) warnings.add(log.warnings, kind, node, nil, text) end,
     note = function(incident) incidents.add(log, incident) end, on_world = on_world,

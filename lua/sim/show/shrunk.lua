@@ -9,6 +9,7 @@ local layout = require "sim.show.story.layout"
 local lists = require "sim.base.lists"
 local next_step = require "sim.show.next_step"
 local pages = require "sim.show.page"
+local reach = require "sim.diagnosis.reach"
 local repetition = require "sim.run.repetition"
 local result = require "sim.show.result"
 local verdicts = require "sim.show.verdict"
@@ -49,11 +50,13 @@ end
 
 local function reach_of(found)
   local challenge = found["in-challenge"]
-  if found.maelstrom then
+  if found.maelstrom and not reach.needs_main_branch(found.causes) then
     return " This can also happen under Maelstrom."
   elseif challenge then
     return challenge["has-faults"]
       and (" The run of challenge %s fails in the same way."):format(challenge.name) or ""
+  elseif found.maelstrom then
+    return " This can also happen under Maelstrom's main branch."
   end
   return (" Maelstrom cannot produce this exact run: it has no %s."):format(
     format.join(found.needs, " or "))

@@ -17,6 +17,7 @@ local machine = require "hearsay.machine"
 local next_step = require "sim.show.next_step"
 local printer = require "sim.options.printer"
 local provenance = require "sim.run.provenance"
+local reach = require "sim.diagnosis.reach"
 local recording = require "sim.run.recording"
 local records = require "sim.record"
 local reloads = require "sim.diagnosis.reloads"
@@ -216,6 +217,7 @@ function shrinker.run(opts, limits, shown)
     trials.run = followed_up(trials.run)
     events, parting = story_of(trials, needs_reloads)
     challenge = challenge_run.find(trials, ablation.unknown(trials.run).beyond[1] ~= nil
+      or reach.needs_main_branch(reach.kinds(trials.run))
       or timeline.longest(trials.run.faults) > MAX_PARTITION, limits.given)
   end
   machine.deadline()

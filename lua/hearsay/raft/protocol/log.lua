@@ -164,11 +164,11 @@ local function open_journal()
   return journal or error(why, 0)
 end
 
--- Whether a server without a log knows that it has never run in its group. Maelstrom restarts no
--- node, and the simulator reports each restart. A durable server ignores the simulator's knowledge,
--- so that a run tests the start that it has on real machines.
+-- Whether a server without a log knows that it has never run in its group. Maelstrom's init can
+-- prove that, and the simulator reports each restart. A durable server ignores the simulator's
+-- knowledge, so that a run tests the start that it has on real machines.
 local function is_first_start(is_durable)
-  return not cluster.is_restart and (cluster.keeps_disks or node.is_checked and not is_durable)
+  return cluster.is_first_start or node.is_checked and not is_durable and not cluster.is_restart
 end
 
 --- Reads what an earlier start of this server has written.

@@ -44,8 +44,8 @@
 -- - A copy does not count as a lost log there, since an operator has chosen to go on with it. So a
 --   restored group resumes once all its servers run, with the most up-to-date of its logs.
 -- - If a whole disk was restored, only the leader can notice the loss: see Rejoin:check.
--- - Maelstrom never replaces a disk, and may partition the network before any node can send. So
---   under Maelstrom a server without a log is new, and skips the survey (see log.open).
+-- - Maelstrom may partition the network before any node can send. But its first init messages prove
+--   that the group is new (hearsay.internal.cluster), so a server then skips the survey.
 
 local background = require "hearsay.raft.protocol.background"
 local cluster = require "hearsay.internal.cluster"

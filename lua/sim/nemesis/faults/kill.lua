@@ -15,7 +15,7 @@ end
 ---@type sim.Fault
 return {
   help = "nodes are killed, and restart with empty memory",
-  strikes = "nodes", takes_nodes = true, engines = record.ALL,
+  strikes = "nodes", takes_nodes = true, maelstrom = "main branch", engines = record.ALL,
   stopped = "killed", erases_memory = true,
   effect = { verb = "killed", noun = "node" },
   begin = triggers.at_once(lifecycle.STOPS.kill),

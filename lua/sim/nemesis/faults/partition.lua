@@ -1,4 +1,4 @@
---- The `partition` fault splits the network. It is the only fault that Maelstrom's nemesis has.
+--- The `partition` fault splits the network. It is the only fault that Maelstrom 0.2.4 has.
 --- sim.nemesis.partition chooses how the nodes are split.
 
 local lists = require "sim.base.lists"

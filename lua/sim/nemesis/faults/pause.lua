@@ -7,7 +7,8 @@ local targets = require "sim.nemesis.targets"
 ---@type sim.Fault
 return {
   help = "nodes freeze for a while, and then continue",
-  strikes = "nodes", takes_nodes = true, engines = record.ALL, stopped = "paused",
+  strikes = "nodes", takes_nodes = true, maelstrom = "main branch", engines = record.ALL,
+  stopped = "paused",
   effect = { verb = "paused", noun = "node" },
   begin = stops.for_a_while("pause", "paused",
     function(cluster, id) cluster.world:pause(id) end,

@@ -14,7 +14,7 @@
 ---- Its disk is *behind* if it is empty, or if a peer has a message or a clock that this node once
 ---  had and now lacks. In that case the node waits for all peers, because it may have sent its last
 ---  message to only one of them. It then fetches what it has lost.
----- Maelstrom never replaces a disk, so under Maelstrom an empty disk means a first start.
+---- An empty disk is not behind if `init` proves that the cluster is new, as under Maelstrom.
 ---
 ---If only an absent peer could show that the disk is behind, two messages may get the same offset.
 ---The nodes report this conflict once they are in contact again.

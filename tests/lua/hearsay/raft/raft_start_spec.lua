@@ -1,6 +1,7 @@
 -- #slow
 -- A new durable group under Maelstrom, and under our own hosts.
 
+local lists = require "sim.base.lists"
 local options = require "sim.options"
 local runner = require "sim.run.runner"
 local testing = require "hearsay.testing"
@@ -8,27 +9,28 @@ local testing = require "hearsay.testing"
 local SCRIPT = "challenges/lin_kv.lua"
 
 describe("a new durable group whose first request meets a partition", function()
-  local function write_after(sender, fields)
-    local nodes = testing.start(SCRIPT, { nodes = 3, args = { durable = true }, init = false })
-    nodes:isolate("n0")
-    nodes.world:add(sender, "client", function() end)
-    for _, id in ipairs(nodes.ids) do
-      nodes.world:send(sender, id, { type = "init", msg_id = 1, node_id = id, node_ids = nodes.ids,
-        all_started_in = fields.all_started_in })
+  it("waits for all its nodes, whoever sends init", function()
+    for sender, fields in pairs({ c98 = {}, c99 = { all_started_in = 0 }, live = {} }) do
+      local nodes = testing.start(SCRIPT, { nodes = 3, disk = true, init = false })
+      nodes:isolate("n0")
+      nodes.world:add(sender, "client", function() end)
+      for _, id in ipairs(nodes.ids) do
+        nodes.world:send(sender, id, { type = "init", msg_id = 1, node_id = id,
+          node_ids = nodes.ids, all_started_in = fields.all_started_in })
+      end
+      nodes:run(0.1)
+      nodes:ask("n1", { type = "write", key = 1, value = 1 })
+      nodes:run(1)
+      assert.is_nil((nodes:ask("n2", { type = "write", key = 1, value = 2 })))
     end
-    nodes:run(0.1)
-    nodes:ask("n1", { type = "write", key = 1, value = 1 })
-    nodes:run(1)
-    return nodes:ask("n2", { type = "write", key = 1, value = 2 })
-  end
-
-  it("serves under Maelstrom, which never replaces a disk", function()
-    assert.truthy(write_after("c99", {}))
   end)
 
-  it("waits for all its nodes under our own hosts", function()
-    assert.is_nil(write_after("c99", { all_started_in = 0 }))
-    assert.is_nil(write_after("live", {}))
+  it("skips the survey under Maelstrom, whose init proves that the group is new", function()
+    local opts = options.describe({ SCRIPT, "--disk", "--time-limit", "2", "--rate", "50",
+      "--seed", "1", "--nemesis", "partition", "--nemesis-interval", "100" })
+    local run = assert(runner.run(opts))
+    assert.is_true(run.faults[1].from_us < 1000 and run.faults[1].to_us >= 2e6)
+    assert.truthy(lists.find(run.history, function(op) return op.outcome == "ok" end))
   end)
 end)
 

@@ -49,7 +49,7 @@ bench.CHECKED = { before = function(host) host.node.is_checked = true end }
 bench.MAP = { before = function(host, options)
   options.state = host:require("hearsay.raft.map").new()
 end }
-bench.NEW_DISK = { before = function(host) host.cluster.keeps_disks = false end }
+bench.NEW_DISK = { before = function(host) host.cluster.is_first_start = false end }
 
 -- A server that leads in term 1. All followers have acked its first entry, so that is committed.
 function bench.leader(options, setup)

@@ -301,7 +301,7 @@ describe("Raft's facts", function()
       "commits anything", "committed entry", "the term before"))
     assert.equal(0, count(bench.leader({}, bench.CHECKED), "stored", "counted", "declare"))
     local host, server = bench.start({ durable = true }, { before = function(own)
-      own.node.is_checked, own.cluster.keeps_disks = true, false
+      own.node.is_checked, own.cluster.is_first_start = true, false
     end })
     host:append({})
     assert.equal(0, count(host, "stored"))

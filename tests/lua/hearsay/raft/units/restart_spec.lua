@@ -14,7 +14,7 @@ local function start(earlier, setup)
   return bench.start({ durable = true, snapshot = setup.snapshot }, { count = setup.count,
     stored = earlier and earlier.disk.stored, before = function(host, options)
       host.expects_errors, host.unknown = true, setup.unknown or {}
-      host.node.id, host.cluster.keeps_disks = setup.id or "n0", not setup.is_new
+      host.node.id, host.cluster.is_first_start = setup.id or "n0", not setup.is_new
       scripts = scripts + 1
       host.script, host.is_setting_up = setup.script or "script " .. scripts, setup.is_setting_up
       host.code = setup.code
