@@ -27,7 +27,7 @@ end
 
 node.on("broadcast", { message = "any" }, function(msg) -- from a client or a neighbour
   if values:add(msg.body.message) then
-    for _, id in ipairs(neighbours or node.peers) do -- real machines get no topology
+    for _, id in ipairs(neighbours or node.peers) do -- a restart may lose the topology
       if id ~= msg.src then
         node.spawn(deliver, id, msg.body.message) -- so that one neighbour delays no other
       end

@@ -93,7 +93,7 @@ function host.new(parts)
   local self = setmetatable({ claim = claim, cluster = claim.cluster, id = claim.id,
     ids = parts.ids, folder = parts.folder, log = log, opts = opts, started_at = machine.now(),
     lease = leases.new(claim, log), keeper = keepers.new(claim),
-    program = programs.new(parts.command, parts.folder, claim, parts.ids, log),
+    program = programs.new(parts.command, parts.folder, claim, parts.ids, log, opts.topology),
     services = children.new(clusters.command("services", opts), { NATS_URL = opts.nats }),
     cuts = {}, -- node to how many cuts drop its messages
     traffic = 0, active_at = -math.huge }, Host)

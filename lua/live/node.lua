@@ -11,6 +11,7 @@ local logs = require "live.log"
 local program = require "cli.program"
 local claims = require "live.claim"
 local regions = require "live.regions"
+local setups = require "live.setup"
 local waiting = require "live.waiting"
 
 local ENDED = 1
@@ -38,6 +39,9 @@ local node = {
       help = "The id of this node" },
     { name = "region", takes = "NAME", parse = regions.parse, shown = "none",
       help = "The region of this node. A script's graph function gets the regions of all nodes" },
+    { name = "topology", takes = "NAME", parse = setups.parse,
+      shown = "total, if a script handles topology",
+      help = "Send the program a topology message with this graph, at each start" },
     { name = "restart", help = "Start the program again when it ends" },
     { name = "drain", takes = "S", parse = kinds.number(0, 1000000), default = 9,
       help = "After SIGTERM, the most seconds in which the node still talks to the others" },

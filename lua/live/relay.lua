@@ -128,10 +128,9 @@ function Relay:refusal()
 end
 
 ---@param line string
-function Relay:feed(line)
+function Relay:count_received(line)
   local counts = self.counts
   counts.received, counts.received_bytes = counts.received + 1, counts.received_bytes + #line
-  self.host.program:feed(line)
 end
 
 -- Passes a client's request to the program, or refuses it with an error.
@@ -142,7 +141,8 @@ function Relay:admit(line, client, body)
   local err = self:refusal()
   if not err then
     self.unanswered = self.unanswered + 1
-    self:feed(line)
+    self:count_received(line)
+    self.host.program:feed_request(line, true)
     return
   end
   self.counts.refused = self.counts.refused + 1
@@ -211,13 +211,19 @@ end
 
 -- Passes a message that is no client's request to the program, or drops it.
 ---@param line string
-function Relay:pass_on(line)
+---@param body string
+function Relay:pass_on(line, body)
   local host = self.host
   local why = not host.lease.is_valid and NOT_CHECKED or host.program:why_not(false)
   if why then
     self.drops:add(host.id, why)
+    return
+  end
+  self:count_received(line)
+  if host.program.setup.held and not has_field(body, "in_reply_to") then
+    host.program:feed_request(line, false)
   else
-    self:feed(line)
+    host.program:feed(line) -- its setup may wait for a reply
   end
 end
 
@@ -235,7 +241,7 @@ function Relay:take_private(text)
     if request.type == "live_here" then
       host.peers:receive_greeting(src, request)
     else
-      self:pass_on(text)
+      self:pass_on(text, body)
     end
   end
 end
@@ -273,7 +279,7 @@ function Relay:take_public(text)
   elseif not answered then
     self:admit(line, src, body)
   elseif host.program.calls:has(answered) then -- a draining node still gets such a reply
-    self:pass_on(line)
+    self:pass_on(line, body)
   else
     self.drops:add(host.id, "it is a reply, but to no request that went to an outside service")
   end
@@ -386,7 +392,7 @@ function Relay:take_line(line)
     return
   elseif self.is_server[dest] then
     self.host.program:note_sent(body)
-  elseif dest == programs.INIT and self.host.program:take_stop_reply(body) then
+  elseif dest == programs.INIT and self.host.program:take_reply(body) then
     return
   elseif is_call(dest, body) then
     self.host.program.calls:add(json.decode(body, false, true).msg_id)

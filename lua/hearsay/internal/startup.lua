@@ -24,6 +24,7 @@ local running = coroutine.running
 ---@class hearsay.internal.startup
 ---@field on_init function[] the functions of node.on_init
 ---@field last_on_init function? runs after those
+---@field takes_topology fun(): boolean hearsay.dispatch sets this, since it has the handlers
 ---@field unfinished_inits table<thread, integer?> the coroutines of those that have begun, and not
 ---   returned, each with its function's place in `on_init`
 ---@field has_id boolean whether the node has taken its `init`
@@ -119,7 +120,7 @@ local function run_on_init(msg)
       host.report_serving(PART, "catches up") -- a live cluster sends its clients to other nodes
     end
     node.reply(msg, has_failed and { type = "error", code = CRASH, text = startup.failure() }
-      or { type = "init_ok" })
+      or { type = "init_ok", takes_topology = startup.takes_topology() or nil })
   end)
 end
 

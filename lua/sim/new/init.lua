@@ -112,7 +112,7 @@ local seen = require "hearsay.seen"
 local values = seen.new() -- a set; in a message it is a list
 local neighbours = {}
 
--- Real machines send no topology message.
+-- A node that Maelstrom restarts gets no topology message.
 node.on_init(function() neighbours = node.peers end)
 
 node.on("topology", function(msg)

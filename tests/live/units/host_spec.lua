@@ -48,6 +48,7 @@ describe("a host of live", function()
 
   it("invariant 3: carries no message in either direction without a lease", function()
     host.program:start()
+    host.program:take_answer('{"type":"init_ok"}')
     local function exchange()
       world.sent, input = {}, {}
       host.relay:take_private(line("n1", "n0", { type = "gossip" }))
@@ -58,6 +59,56 @@ describe("a host of live", function()
     assert.same({ 2, 1 }, exchange())
     host.lease:update(world.now, nil)
     assert.same({ 0, 0 }, exchange())
+  end)
+
+  describe("whose program starts", function()
+    local function start(topology)
+      host.program.topology = topology
+      host.program:start()
+      function host.program.child.process.progress() return 0, 0 end
+      host.relay:take_public(line("c1", "n0", { type = "read" }))
+      host.relay:take_private(line("n1", "n0", { type = "gossip" }))
+      host.relay:take_private(line("lin-kv", "n0", { type = "cas_ok", in_reply_to = 1 }))
+    end
+
+    local function answer(body)
+      local take = host.program.has_answered and host.relay.take_line or host.relay.take_early_line
+      take(host.relay, line("n0", "live", body))
+      return table.concat(input, " ")
+    end
+
+    it("holds clients until init is answered, and sends no topology unasked", function()
+      start()
+      assert.equal("init gossip cas_ok read", answer({ type = "init_ok" }))
+    end)
+
+    it("holds clients until a program that asks for the topology has taken it", function()
+      start()
+      assert.equal("init gossip cas_ok topology",
+        answer({ type = "init_ok", takes_topology = true }))
+      assert.equal("starting", host.program:state())
+      assert.equal("init gossip cas_ok topology read",
+        answer({ type = "topology_ok", in_reply_to = 4 }))
+      assert.same({ "ready" }, { host.program:state(), host.program:problem() })
+    end)
+
+    it("holds the peers' requests too with --topology, but no reply", function()
+      start("line")
+      answer({ type = "init_ok" })
+      assert.equal("init cas_ok topology read gossip",
+        answer({ type = "topology_ok", in_reply_to = 4 }))
+    end)
+
+    it("lets the requests in, and reports a problem, if the topology gets no answer", function()
+      start("line")
+      answer({ type = "init_ok" })
+      world:pass(11)
+      assert.is_nil(host.program:watch(world.now))
+      assert.equal("gossip", input[#input])
+      assert.matches("does not answer `topology`", host.program:problem())
+      answer({ type = "topology_ok", in_reply_to = 4 })
+      assert.is_nil(host.program:problem())
+    end)
   end)
 
   -- Runs a program that has answered init, and has stated these values for one of its parts.
@@ -131,7 +182,8 @@ describe("a host of live", function()
   describe("that drains", function()
     local function drain(takes_stop)
       host.program:start()
-      host.program.has_answered, host.program.takes_stop = true, takes_stop
+      host.program:take_answer('{"type":"init_ok"}')
+      host.program.takes_stop = takes_stop
       function host.program.child.process.close_input() table.insert(input, "end") end
       host.relay:take_public(line("c1", "n0", { type = "read" }))
       host.drain = world:require("live.drain").new(world.now, 9)
