@@ -40,6 +40,11 @@ static bool is_full(struct node *n, lua_State *L)
   return !has_room(n, live_bytes, soft_bytes);
 }
 
+bool intake_is_full(struct node *n)
+{
+  return is_full(n, n->L);
+}
+
 static bool is_clients_request(const struct node *n, const struct task *t)
 {
   return task_serves_client(n) && t->message.msg_id.is_there && !t->is_retried;

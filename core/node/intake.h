@@ -35,4 +35,8 @@ void intake_check(lua_State *L);
  * It is for a call that may fail at any time, such as a change of Raft. Raises. */
 [[nodiscard]] bool intake_push_refusal(lua_State *L);
 
+/* Returns whether the node would refuse even a small request. Call it between turns. May collect
+ * garbage. */
+bool intake_is_full(struct node *n);
+
 #endif

@@ -36,7 +36,7 @@
 --                That renews the lease. A heartbeat of another host makes it check its claim.
 --     greeting   `live_here`, between hosts. It has the sender's release, region and graph, and
 --                says whether the cluster has formed: by the bucket, or by the sender's data if
---                the bucket was lost.
+--                the bucket was lost. Hosts repeat it, to find peers that they cannot hear.
 --
 -- **Invariants.** Each has a spec in tests/live/units. 4 and 5 hold only while NATS keeps the
 -- bucket. 5 and 6 need a place for the claim file. A host that has none warns unless it has --id.
@@ -96,7 +96,7 @@ function host.new(parts)
     program = programs.new(parts.command, parts.folder, claim, parts.ids, log, opts.topology),
     services = children.new(clusters.command("services", opts), { NATS_URL = opts.nats }),
     cuts = {}, -- node to how many cuts drop its messages
-    traffic = 0, active_at = -math.huge }, Host)
+    traffic = 0, active_at = -math.huge, reconnects = 0 }, Host)
   self.relay = relays.new(self)
   self.peers = peers.new(claim, parts.ids, log, function(...) self.relay:send_own(...) end,
     opts.region)
@@ -112,7 +112,11 @@ function Host:watch_server()
     self.log:say(server and "connected to " .. urls.hide(server)
       or "the server is gone; looking for one")
   end
-  self.server, self.trouble = server, trouble
+  local reconnects = self.cluster.connection:reconnects()
+  if reconnects ~= self.reconnects then -- a server that takes us back at once leaves no other trace
+    self.log:say("lost its connection to NATS, and has a new one; messages may have been lost")
+  end
+  self.server, self.trouble, self.reconnects = server, trouble, reconnects
   for _, line in ipairs(self.relay.drops:take(os.time())) do
     self.log:say(line)
   end

@@ -1,5 +1,5 @@
---- Tracks the other hosts of a cluster: whether all have met, which releases they run, and
--- whether their scripts have built the same graph.
+--- Tracks the other hosts of a cluster: whether all have met, which releases they run,
+-- whether their scripts have built the same graph, and whether we still hear them (live.hearing).
 --
 -- On a cluster's first start, no program may run until all hosts are there. On later starts, a host
 -- must not wait for the others, since some may be down. See invariant 7 of live.host.
@@ -10,6 +10,7 @@
 -- @module live.peers
 
 local command_line = require "hearsay.command_line"
+local hearing = require "live.hearing"
 local regions = require "live.regions"
 local releases = require "live.releases"
 
@@ -24,6 +25,7 @@ local peers = { RELEASE = command_line.node().version }
 ---@field send fun(dest: string, body: table)
 ---@field releases table<string, string|false> each node's release; false until it has greeted us
 ---@field regions live.Regions
+---@field hearing live.Hearing
 ---@field graph? string names the graph that our script has built; see live.program
 ---@field graphs table<string, string?> the same for the other nodes, as their greetings say
 ---@field is_formed boolean
@@ -93,7 +95,7 @@ end
 function peers.new(claim, ids, log, send, region)
   local self = setmetatable({ claim = claim, ids = ids, log = log, send = send, releases = {},
     regions = regions.new(claim, ids, log, region), graphs = {}, is_formed = false,
-    next_greeting = 0 }, Peers)
+    next_greeting = 0, hearing = hearing.new(claim.id, ids) }, Peers)
   for _, id in ipairs(ids) do
     self.releases[id] = id == claim.id and peers.RELEASE
   end
@@ -143,6 +145,10 @@ function Peers:receive_greeting(src, body)
     self.log:say(("%s: %s runs %s, and this node %s"):format(news, src, release, peers.RELEASE))
   end
   self.releases[src] = release
+  if self.hearing:is_unheard(src) then
+    self.log:say(("hears %s again"):format(src))
+  end
+  self.hearing:hear(src)
   self.regions:learn(src, body.region)
   self:compare_graph(src, body.graph)
   if body.is_forgotten == true and not self.is_formed then
@@ -219,6 +225,17 @@ function Peers:gather(now)
   end
 end
 
+-- Greets the hosts that have been silent, and logs those that we no longer hear.
+---@param now number
+function Peers:greet_silent(now)
+  for _, id in ipairs(self.hearing:begin_round(now) or {}) do
+    self:greet(id)
+    if self.hearing:has_fallen_silent(id) then
+      self.log:say("cannot hear " .. id)
+    end
+  end
+end
+
 --- Sends the greetings that are due, and writes `formed`. Call it only while the lease is valid.
 ---@param now number
 ---@param epoch integer?
@@ -236,6 +253,8 @@ function Peers:tick(now, epoch, folder)
         self:greet(id)
       end
     end
+  else
+    self:greet_silent(now)
   end
   if self.is_formed then
     self.regions:tick(now)

@@ -1,6 +1,7 @@
 --- Builds a host's answer to `live_status`.
 -- @module live.report
 
+local json = require "hearsay.json"
 local live = require "live.core"
 local machine = require "hearsay.machine"
 local peers = require "live.peers"
@@ -74,6 +75,10 @@ function report.of(host)
     received = counts.received, received_bytes = counts.received_bytes,
     sent = counts.sent, sent_bytes = counts.sent_bytes,
     refused = counts.refused + program.refused, dropped = host.relay.drops.total,
+    unheard = json.array(host.peers.hearing:unheard()),
+    reconnects = host.cluster.connection:reconnects(),
+    sync_age_seconds = process and program.vitals.sync_age_seconds,
+    is_memory_full = process and program.vitals.is_memory_full,
     unread_bytes = process and program.unread or 0,
     memory_bytes = process and proc.tree_memory(process:pid()),
     host_memory_bytes = proc.memory(pid),

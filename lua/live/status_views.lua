@@ -156,6 +156,13 @@ function views.screen(status)
       lines[#lines + 1], gap = ("%s%s notes: %s"):format(gap, node.node_id, node.note), ""
     end
   end
+  gap = "\n"
+  for _, node in ipairs(status.nodes) do
+    if (node.reconnects or 0) > 0 then
+      lines[#lines + 1], gap = ("%s%s has lost its connection to NATS %s"):format(gap, node.node_id,
+        node.reconnects == 1 and "once" or node.reconnects .. " times"), ""
+    end
+  end
   local memory = in_memory(status.nodes)
   if memory then
     lines[#lines + 1] = "\n" .. memory
@@ -184,6 +191,8 @@ local NODE_METRICS = {
   { "node_sent_bytes_total", "sent_bytes", "Bytes that the program sent." },
   { "node_refused_requests_total", "refused", "Requests of clients that the host refused." },
   { "node_dropped_messages_total", "dropped", "Messages that the host dropped." },
+  { "node_reconnects_total", "reconnects", "Connections to NATS that the host lost and replaced." },
+  { "node_sync_age_seconds", "sync_age_seconds", "Age of the script's oldest unfinished sync." },
   { "node_unread_bytes", "unread_bytes", "Input that the program has not read." },
   { "node_memory_bytes", "memory_bytes", "Resident memory of the program." },
   { "host_memory_bytes", "host_memory_bytes", "Resident memory of the host." },
@@ -242,10 +251,15 @@ function views.prometheus(status)
       sample(node, function(labels, value) add(label("node", node.node_id) .. labels, value) end)
     end
   end
-  family("healthy", "Whether all nodes are ready, report no problem, and can run together.")("",
-    status.is_healthy and 1 or 0)
+  family("healthy", "Whether the status lists no problem.")("", status.is_healthy and 1 or 0)
   of_nodes("node_ready", "Whether the node serves clients.", function(node, add)
     add("", node.is_ready and 1 or 0)
+  end)
+  of_nodes("node_unheard_peers", "Peers that do not answer the host.", function(node, add)
+    add("", node.unheard and #node.unheard)
+  end)
+  of_nodes("node_memory_full", "Whether the script refuses new data.", function(node, add)
+    add("", node.is_memory_full ~= nil and (node.is_memory_full and 1 or 0))
   end)
   of_nodes("node_info", "The node's state, machine and release.", function(node, add)
     add(label("state", node.state) .. label("machine", node.machine)

@@ -72,6 +72,50 @@ describe("the peers of live", function()
     assert.equal("n1 n2 n1 n2", greeted())
   end)
 
+  describe("of a formed cluster", function()
+    -- Lets time pass, in which the listed hosts only answer, as those of any release do. Returns the
+    -- number of greetings.
+    local function run(seconds, answering)
+      local count = 0
+      for _ = 1, seconds * 4 do
+        tick(0.25)
+        for id in greeted():gmatch("%S+") do
+          count = count + 1
+          if answering:find(id) then
+            receive(id, { is_answer = true })
+          end
+        end
+      end
+      return count
+    end
+
+    before_each(function()
+      world:put("formed", "3")
+      run(1, "n1 n2")
+    end)
+
+    it("greet each host once in four seconds, and hear those that answer", function()
+      assert.equal(30, run(60, "n1 n2"))
+      assert.same({}, peers.hearing:unheard())
+    end)
+
+    it("find a silent host within 10 s, but not within 6 s, until it answers", function()
+      run(6, "n1")
+      assert.same({}, peers.hearing:unheard())
+      run(4, "n1")
+      assert.same({ "n2" }, peers.hearing:unheard())
+      run(20, "n1")
+      run(2, "n1 n2")
+      assert.same({}, peers.hearing:unheard())
+      assert.same({ "cannot hear n2", "hears n2 again" }, { table.unpack(world.said, 2) })
+    end)
+
+    it("blame nobody for the time in which this host was frozen", function()
+      tick(300)
+      assert.same({}, peers.hearing:unheard())
+    end)
+  end)
+
   it("answer a greeting, but not an answer or a stranger", function()
     receive("n1", {})
     assert.is_true(greetings[1].body.is_answer)

@@ -32,7 +32,7 @@ describe("live status", function()
   it("is not healthy during an upgrade while a node is down", function()
     local out, status = status_of({ n0 = "0.11.0", n2 = "0.10.0" }, {})
     assert.equal(1, status)
-    assert.matches("under way.*not healthy:\n  n1 is unreachable\n$", out)
+    assert.matches("under way.*not healthy:\n  n1 is unreachable: check [^\n]*\n$", out)
   end)
 
   it("names no upgrade for one release", function()

@@ -1,0 +1,57 @@
+#include "process/vitals.h"
+
+#include "node/intake.h"
+#include "node/node.h"
+
+#include <stdio.h>
+
+enum { SECOND_US = 1000000 };
+
+static void state(const struct vitals *v, const char *subject, int64_t number)
+{
+  char value[24];
+  (void)snprintf(value, sizeof value, "%lld", (long long)number);
+  node_report(v->node, &(struct statement){.kind = STATEMENT_HAS,
+                                           .subject = slice_of(subject),
+                                           .value = slice_of(value),
+                                           .file = SLICE("")});
+}
+
+void vitals_init(struct vitals *v, struct node *n, const struct storage *s)
+{
+  *v = (struct vitals){.node = n, .storage = s, .next_look_us = NODE_NEVER};
+  if (node_is_live(n)) {
+    v->next_look_us = 0;
+    state(v, "use for pokes", 1);
+  }
+}
+
+static void report_sync(struct vitals *v)
+{
+  const int64_t seconds = storage_sync_age_us(v->storage) / SECOND_US;
+  if (seconds != v->sync_seconds)
+    state(v, "synced for seconds", seconds);
+  v->sync_seconds = seconds;
+}
+
+/* Only a full collection tells whether the memory is full. So we ask only once the node has refused
+ * data, and from then on until it has room again. */
+static void report_memory(struct vitals *v)
+{
+  struct node *n = v->node;
+  const bool is_full =
+    (v->is_memory_full || n->intake.refusals != v->refusals) && intake_is_full(n);
+  if (is_full != v->is_memory_full)
+    state(v, "full memory", is_full);
+  v->is_memory_full = is_full;
+  v->refusals = n->intake.refusals;
+}
+
+void vitals_report(struct vitals *v)
+{
+  if (v->node->now_us < v->next_look_us)
+    return;
+  v->next_look_us = v->node->now_us + SECOND_US;
+  report_sync(v);
+  report_memory(v);
+}

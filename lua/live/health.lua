@@ -1,0 +1,197 @@
+--- Decides whether a cluster is healthy. This is a pure function of the facts that live.status has
+--- collected, and the screen, JSON, Prometheus and the exit status only render its result.
+--
+-- A problem names its node and a remedy. Each fact describes the present, so a problem ends with
+-- its cause. A host of an earlier release lacks some facts, and a missing fact is no problem.
+-- @module live.health
+
+local json = require "hearsay.json"
+local lists = require "sim.base.lists"
+local releases = require "live.releases"
+
+local HUNG_SYNC = 8 -- seconds; clients have given up by then, and a merely slow disk has not
+
+-- What to do about a node that is not ready, unless the node gives a reason of its own.
+local REMEDIES = {
+  unreachable = "check that its host runs, and can reach NATS",
+  down = "its log says why the program has ended",
+  starting = "if this lasts, read its log",
+  waiting = "start the nodes that its log names",
+  stalled = "its program does not read its input. Check its disk, or restart the node",
+  overloaded = "it refuses requests. Send fewer, or give it a faster machine",
+  unconfirmed = "it needs JetStream to confirm its id. Check the NATS servers",
+  draining = "start it again once it has stopped",
+}
+
+local health = {}
+
+---@class live.Facts
+---@field cluster string the cluster's name
+---@field nodes table[] see live.report. A node that has not answered has the state "unreachable"
+---@field store_problem? string why the cluster's bucket does not work; see live.stream
+---@field probe_problems? string[] see live.probes
+
+---@class live.ClusterStatus
+---@field cluster string the cluster's name
+---@field is_healthy boolean
+---@field problems string[]
+---@field upgrade? string which nodes run which release, if the releases differ but are compatible
+---@field deployment? string which nodes run which script, if the scripts differ
+---@field nodes table[] see live.report
+
+-- Returns the problem of a node that cannot hear some peers. It leaves out the peers that we cannot
+-- reach either, since those are listed already.
+---@param node table
+---@param by_id table<string, table> all nodes
+---@return string?
+local function hearing_problem(node, by_id)
+  local ids = lists.filter(node.unheard or {}, function(id)
+    return by_id[id] ~= nil and by_id[id].state ~= "unreachable"
+  end)
+  return ids[1] and ("%s cannot hear %s: check the network and the routes between their NATS "
+    .. "servers"):format(node.node_id, table.concat(ids, " "))
+end
+
+---@param node table
+---@param by_id table<string, table> all nodes
+---@return string[]
+local function problems_of(node, by_id)
+  local id, problems = node.node_id, {}
+  if not node.is_ready then
+    local detail = node.why or REMEDIES[node.state]
+    table.insert(problems, ("%s is %s%s"):format(id, node.state, detail and ": " .. detail or ""))
+  end
+  if node.problem then
+    table.insert(problems, ("%s reports: %s"):format(id, node.problem))
+  end
+  if node.is_memory_full then
+    table.insert(problems, id .. " refuses new data, since its memory is full: remove data, or "
+      .. "raise --max-memory")
+  end
+  if (node.sync_age_seconds or 0) >= HUNG_SYNC then
+    table.insert(problems, ("%s has waited %d s for a sync: check its disk")
+      :format(id, node.sync_age_seconds))
+  end
+  return lists.append(problems, { hearing_problem(node, by_id) })
+end
+
+-- Returns a problem if some hosts do not talk on our subjects, so that the cluster is split.
+---@param nodes table[]
+---@return string?
+local function split_by_subjects(nodes)
+  local ours, others = {}, {}
+  for _, node in ipairs(nodes) do
+    if node.release then
+      table.insert(node.subjects == releases.SUBJECTS and ours or others, node.node_id)
+    end
+  end
+  if ours[1] and others[1] then
+    return ("%s cannot talk to %s, whose release uses other subjects. Stop all nodes, and upgrade "
+      .. "them together; see hearsay help releases#upgrade-a-cluster")
+      :format(table.concat(ours, " "), table.concat(others, " "))
+  end
+  return nil
+end
+
+-- Describes which nodes have which value of a field, as in "A on n0 n1; B on n2". The text is nil
+-- if all nodes agree.
+---@param nodes table[]
+---@param field string
+---@return string?
+---@return any[] values the distinct values
+local function differences(nodes, field)
+  local values, ids = {}, {}
+  for _, node in ipairs(nodes) do
+    local value = node[field]
+    if value and not ids[value] then
+      values[#values + 1], ids[value] = value, {}
+    end
+    if value then
+      table.insert(ids[value], node.node_id)
+    end
+  end
+  local parts = {}
+  for i, value in ipairs(values) do
+    parts[i] = ("%s on %s"):format(value, table.concat(ids[value], " "))
+  end
+  return parts[2] and table.concat(parts, "; "), values
+end
+
+-- Returns a problem if the nodes disagree about their graph, or if only some have a region.
+---@param nodes table[]
+---@return string?
+local function graph_problem(nodes)
+  local running = lists.filter(nodes, function(node) return node.release end)
+  local without = lists.map(running, function(node)
+    return not node.region and node.node_id or nil
+  end)
+  local graphs = differences(nodes, "graph")
+  if without[1] and #without < #running then
+    return ("--region is missing on %s, so a node that starts now gets no regions")
+      :format(table.concat(without, " "))
+  end
+  local outdated = lists.map(running, function(node)
+    return node.has_old_regions and node.node_id or nil
+  end)
+  local remedy = outdated[1]
+    and ("Restart %s, since the regions have changed"):format(table.concat(outdated, " "))
+    or "Give all the same topology; see hearsay help graphs#all-nodes-must-build-the-same-graph"
+  return graphs and ("the nodes have built different graphs: %s. %s"):format(graphs, remedy)
+end
+
+-- Detects that the machines were started with mixed-up ids: every node has started empty, beside
+-- data that no node uses. If only some nodes have, we report nothing, since they may be
+-- replacements on machines that had another id before.
+---@param nodes table[]
+---@param by_id table<string, table> the same nodes
+---@return string?
+local function wrong_ids(nodes, by_id)
+  local parts = {}
+  for i, node in ipairs(nodes) do
+    local data = node.passed_over
+    local owners = data and by_id[data.id] and by_id[data.id].passed_over
+    if not owners or owners.own_disk == data.disk then
+      return nil
+    end
+    parts[i] = ("%s beside %s"):format(node.node_id, data.id)
+  end
+  return parts[1] and ("every node started empty, beside the data of another: %s. Check --id on "
+    .. "each machine; see hearsay help operations#wrong-ids"):format(table.concat(parts, ", "))
+end
+
+--- Lists everything that makes the cluster unhealthy.
+---@param facts live.Facts
+---@return live.ClusterStatus
+function health.judge(facts)
+  local nodes, by_id, problems = facts.nodes, {}, json.array()
+  for _, node in ipairs(nodes) do
+    by_id[node.node_id] = node
+  end
+  for _, node in ipairs(nodes) do
+    lists.append(problems, problems_of(node, by_id))
+  end
+  local mix, running = differences(nodes, "release")
+  local split, upgrade = split_by_subjects(nodes), nil
+  if split then
+    table.insert(problems, 1, split) -- it explains the other problems
+  elseif releases.can_mix(running) then
+    upgrade = mix
+  else
+    table.insert(problems, "mixed releases may lose data: " .. mix)
+  end
+  local sizes = differences(nodes, "cluster_size")
+  if sizes then
+    table.insert(problems, "--nodes differs: " .. sizes)
+  end
+  lists.append(problems, { wrong_ids(nodes, by_id) })
+  lists.append(problems, { graph_problem(nodes) })
+  lists.append(problems, { facts.store_problem })
+  lists.append(problems, facts.probe_problems or {})
+  if not nodes[1] then
+    table.insert(problems, ("no node of the cluster %s answers"):format(facts.cluster))
+  end
+  return { cluster = facts.cluster, is_healthy = not problems[1], problems = problems,
+    upgrade = upgrade, deployment = differences(nodes, "script"), nodes = nodes }
+end
+
+return health
