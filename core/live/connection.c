@@ -126,6 +126,11 @@ static natsStatus detach(void *self)
 
 /* --- opening ------------------------------------------------------------ */
 
+/* Without a handler, newer libraries print a server's complaints. note_trouble reads them. */
+static void ignore_error(natsConnection *, natsSubscription *, natsStatus, void *)
+{
+}
+
 /* Makes the options of one half. Sets `made` only on success. */
 static natsStatus make_options(struct connection *c, int is_polled, natsOptions **made)
 {
@@ -138,6 +143,7 @@ static natsStatus make_options(struct connection *c, int is_polled, natsOptions 
     (void)natsOptions_SetPingInterval(options, PING_MS);
     (void)natsOptions_SetAllowReconnect(options, false);
     (void)natsOptions_SetSendAsap(options, true);
+    (void)natsOptions_SetErrorHandler(options, ignore_error, nullptr);
     s = servers_secure(&c->servers, options);
   }
   if (s == NATS_OK)
@@ -298,6 +304,7 @@ static void restore(struct connection *c)
     note_trouble(c, c->requests);
     note_trouble(c, c->messages);
     servers_learn(&c->servers, c->requests);
+    servers_prefer_own(&c->servers);
     disconnect(c);
   } else if (c->messages == nullptr && system_clock_us(CLOCK_MONOTONIC) >= c->next_try_us) {
     const natsStatus s = try_next_server(c);
@@ -366,8 +373,12 @@ static int connect_to(lua_State *L)
   const int failure = unblock_start();
   if (failure != 0)
     return bind_push_result(L, error_set(&e, "cannot start a thread: %s", strerror(failure)), &e);
-  /* An arbitrary start spreads the hosts over the servers. */
-  servers->current = (int)(system_clock_us(CLOCK_MONOTONIC) % servers->given_count);
+  servers_find_own(servers);
+  /* The first try goes to the server after `current`. Hosts that have no server of their own start
+   * anywhere, which spreads them over the servers. */
+  servers->current = servers->own >= 0
+                       ? (servers->own + servers->given_count - 1) % servers->given_count
+                       : (int)(system_clock_us(CLOCK_MONOTONIC) % servers->given_count);
   natsStatus s = NATS_NO_SERVER;
   int may_retry = 0;
   for (int i = 0; i < servers->given_count && s != NATS_OK; i++) {

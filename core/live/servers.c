@@ -4,6 +4,9 @@
 #include "base/system.h"
 #include "live/unblock.h"
 
+#include <ifaddrs.h>
+#include <netdb.h>
+#include <netinet/in.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -121,16 +124,22 @@ static natsStatus connect_in_time(natsOptions *options, natsConnection **connect
   return has_hung_up() ? NATS_CONNECTION_CLOSED : s;
 }
 
+/* Returns the name or address of a URL's host, without its port. The result may point to `name`. */
+static const char *host_name(const char *url, char name[URL_BYTES])
+{
+  const char *host = host_of(url);
+  if (host[0] == '[')
+    (void)snprintf(name, URL_BYTES, "%.*s", (int)strcspn(host + 1, "]"), host + 1);
+  else
+    (void)snprintf(name, URL_BYTES, "%.*s", (int)strcspn(host, ":/ "), host);
+  return name[0] != '\0' ? name : "localhost";
+}
+
 /* Makes the library require a certificate that names the host of a URL. */
 static natsStatus expect_host(natsOptions *options, const char *url)
 {
   char name[URL_BYTES];
-  const char *host = host_of(url);
-  if (host[0] == '[')
-    (void)snprintf(name, sizeof name, "%.*s", (int)strcspn(host + 1, "]"), host + 1);
-  else
-    (void)snprintf(name, sizeof name, "%.*s", (int)strcspn(host, ":/ "), host);
-  return natsOptions_SetExpectedHostname(options, name[0] != '\0' ? name : "localhost");
+  return natsOptions_SetExpectedHostname(options, host_name(url, name));
 }
 
 natsStatus servers_secure(const struct servers *servers, natsOptions *options)
@@ -188,6 +197,60 @@ natsStatus servers_connect_again(const struct servers *servers, natsOptions *opt
 int servers_count(const struct servers *servers)
 {
   return servers->given_count + servers->advertised_count;
+}
+
+/* Returns whether an address is that of an interface. Loopback has all of 127.0.0.0/8, and Debian
+ * gives a host's own name the address 127.0.1.1. */
+static bool is_address_of(const struct sockaddr *address, const struct sockaddr *interface)
+{
+  enum { LOOPBACK_NET = 127 };
+  if (interface == nullptr || interface->sa_family != address->sa_family)
+    return false;
+  if (address->sa_family == AF_INET) {
+    struct sockaddr_in a, b;
+    memcpy(&a, address, sizeof a);
+    memcpy(&b, interface, sizeof b);
+    return a.sin_addr.s_addr == b.sin_addr.s_addr || ntohl(a.sin_addr.s_addr) >> 24 == LOOPBACK_NET;
+  }
+  if (address->sa_family != AF_INET6)
+    return false;
+  struct sockaddr_in6 a, b;
+  memcpy(&a, address, sizeof a);
+  memcpy(&b, interface, sizeof b);
+  return memcmp(&a.sin6_addr, &b.sin6_addr, sizeof a.sin6_addr) == 0;
+}
+
+static bool is_on_this_host(const char *url, const struct ifaddrs *interfaces)
+{
+  char name[URL_BYTES];
+  struct addrinfo *addresses = nullptr;
+  if (getaddrinfo(host_name(url, name), nullptr, nullptr, &addresses) != 0)
+    return false;
+  bool is_found = false;
+  for (const struct addrinfo *a = addresses; a != nullptr; a = a->ai_next)
+    for (const struct ifaddrs *i = interfaces; i != nullptr; i = i->ifa_next)
+      is_found = is_found || is_address_of(a->ai_addr, i->ifa_addr);
+  freeaddrinfo(addresses);
+  return is_found;
+}
+
+void servers_find_own(struct servers *servers)
+{
+  struct ifaddrs *interfaces = nullptr;
+  int count = 0;
+  servers->own = -1;
+  if (servers->given_count < 2 || getifaddrs(&interfaces) != 0)
+    return;
+  for (int i = 0; i < servers->given_count; i++)
+    if (is_on_this_host(servers->given[i], interfaces))
+      servers->own = count++ == 0 ? i : -1; /* among several, none is better than another */
+  freeifaddrs(interfaces);
+}
+
+void servers_prefer_own(struct servers *servers)
+{
+  if (servers->own >= 0 && servers->current != servers->own)
+    servers->current = (servers->own + servers_count(servers) - 1) % servers_count(servers);
 }
 
 void servers_advance(struct servers *servers)

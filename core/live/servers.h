@@ -14,6 +14,7 @@ struct servers {
   char **advertised; /* the URLs of the cluster's other servers */
   int advertised_count;
   int current; /* an index into the rotation */
+  int own;     /* the index of the given server that runs on this host, or -1 */
   /* the paths of the credentials file and the CA file; each may be NULL */
   const char *credentials, *authorities;
   const char
@@ -21,6 +22,13 @@ struct servers {
 };
 
 int servers_count(const struct servers *servers);
+
+/* Looks for the given server that runs on this host. If the network of another host fails, a node
+ * on that server loses nothing. Call it once all servers are given. May wait for DNS. */
+void servers_find_own(struct servers *servers);
+
+/* Makes the server on this host the next in the rotation, unless it is the current one. */
+void servers_prefer_own(struct servers *servers);
 
 /* Moves on to the next server in the rotation. */
 void servers_advance(struct servers *servers);
