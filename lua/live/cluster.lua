@@ -179,7 +179,12 @@ end
 local NO_SUBJECT = ("a name in NATS has letters, digits, -, _ and ., and its subject at most %d "
   .. "bytes"):format(live.SUBJECT_BYTES)
 
-local FORBIDDEN_INBOX = "a client's inbox cannot begin with $ or " .. PRIVATE
+local FORBIDDEN_INBOX = ("a client's inbox cannot begin with $ or %s, or be a service's subject")
+  :format(PRIVATE)
+
+local function is_of_service(subject)
+  return lists.contains(services.names, subject:match("^hearsay%.[^.]+%.([^.]+)$") or "")
+end
 
 -- Returns as connection:send.
 local function publish(self, dest, line, body)
@@ -190,7 +195,7 @@ local function publish(self, dest, line, body)
   local subject = inbox and checked(inbox) or not inbox and self:subject(dest)
   if not subject then
     return nil, NO_SUBJECT
-  elseif subject:find("^%$") or cluster.is_private(subject) then
+  elseif subject:find("^%$") or cluster.is_private(subject) or inbox and is_of_service(inbox) then
     return nil, FORBIDDEN_INBOX -- the client would publish there with our permissions
   end
   return self.connection:send(subject, inbox and body or line)

@@ -8,6 +8,7 @@
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local releases = require "live.releases"
+local syncs = require "live.syncs"
 
 local HUNG_SYNC = 8 -- seconds; clients have given up by then, and a merely slow disk has not
 
@@ -159,6 +160,16 @@ local function wrong_ids(nodes, by_id)
     .. "each machine; see hearsay help operations#wrong-ids"):format(table.concat(parts, ", "))
 end
 
+---@param nodes table[]
+---@return string?
+local function unsynced_problem(nodes)
+  local ids = lists.map(nodes, function(node)
+    return node.do_services_refuse and node.node_id or nil
+  end)
+  return ids[1] and ("the services on %s refuse writes: %s")
+    :format(table.concat(ids, " "), syncs.REFUSAL)
+end
+
 --- Lists everything that makes the cluster unhealthy.
 ---@param facts live.Facts
 ---@return live.ClusterStatus
@@ -185,6 +196,7 @@ function health.judge(facts)
   end
   lists.append(problems, { wrong_ids(nodes, by_id) })
   lists.append(problems, { graph_problem(nodes) })
+  lists.append(problems, { unsynced_problem(nodes) })
   lists.append(problems, { facts.store_problem })
   lists.append(problems, facts.probe_problems or {})
   if not nodes[1] then

@@ -62,6 +62,7 @@
 local children = require "live.child"
 local clusters = require "live.cluster"
 local drains = require "live.drain"
+local json = require "hearsay.json"
 local keepers = require "live.keepers"
 local leases = require "live.lease"
 local live = require "live.core"
@@ -90,11 +91,15 @@ local host = {}
 -- @tparam table parts.opts of `./live node`
 function host.new(parts)
   local claim, log, opts = parts.claim, parts.log, parts.opts
+  local services = clusters.command("services", opts)
+  if opts.allow_unsynced then
+    table.insert(services, "--allow-unsynced")
+  end
   local self = setmetatable({ claim = claim, cluster = claim.cluster, id = claim.id,
     ids = parts.ids, folder = parts.folder, log = log, opts = opts, started_at = machine.now(),
     lease = leases.new(claim, log), keeper = keepers.new(claim),
     program = programs.new(parts.command, parts.folder, claim, parts.ids, log, opts.topology),
-    services = children.new(clusters.command("services", opts), { NATS_URL = opts.nats }),
+    services = children.new(services, { NATS_URL = opts.nats }),
     cuts = {}, -- node to how many cuts drop its messages
     traffic = 0, active_at = -math.huge, reconnects = 0 }, Host)
   self.relay = relays.new(self)
@@ -128,11 +133,15 @@ function Host:tend_services(now)
     for line in services.process.err, services.process do
       self.log:say(line)
     end
+    for line in services.process.out, services.process do
+      self.do_services_refuse = (json.decode(line) or {}).is_refusing
+    end
     why = services.process:ended()
   elseif services:is_due(now) then
     why = select(2, services:start())
   end
   if why then
+    self.do_services_refuse = nil
     self.log:say(("the services: %s; they start again in %d s"):format(why, services:start_later()))
   end
 end

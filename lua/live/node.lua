@@ -12,6 +12,7 @@ local program = require "cli.program"
 local claims = require "live.claim"
 local regions = require "live.regions"
 local setups = require "live.setup"
+local syncs = require "live.syncs"
 local waiting = require "live.waiting"
 
 local ENDED = 1
@@ -45,6 +46,7 @@ local node = {
     { name = "restart", help = "Start the program again when it ends" },
     { name = "drain", takes = "S", parse = kinds.number(0, 1000000), default = 9,
       help = "After SIGTERM, the most seconds in which the node still talks to the others" },
+    syncs.OPTION,
     { name = "allow-faults", help = "Let " .. program.sim
       .. " test --live empty, stop and kill this node" },
   }),

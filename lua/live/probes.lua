@@ -46,8 +46,8 @@ end
 ---@param seconds number
 ---@return string?
 local function store_problem(cluster, seconds)
-  local text, why = cluster.connection:ask(cluster:subject("lin-tso"), '{"type":"ts"}',
-    seconds + STORE_SECONDS)
+  local text, why = cluster.connection:ask(cluster:subject("lin-tso"),
+    '{"type":"ts","is_probe":true}', seconds + STORE_SECONDS)
   local answer = text and json.decode(text)
   if type(answer) == "table" and answer.type == "error" then
     why = answer.text

@@ -79,6 +79,7 @@ function report.of(host)
     reconnects = host.cluster.connection:reconnects(),
     sync_age_seconds = process and program.vitals.sync_age_seconds,
     is_memory_full = process and program.vitals.is_memory_full,
+    do_services_refuse = host.do_services_refuse,
     unread_bytes = process and program.unread or 0,
     memory_bytes = process and proc.tree_memory(process:pid()),
     host_memory_bytes = proc.memory(pid),

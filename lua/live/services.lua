@@ -2,6 +2,8 @@
 -- share the requests.
 --
 -- JetStream stores the values, see live.bucket. All stores are linearizable, seq-kv and lww-kv too.
+-- They refuse to write if the server may not sync (live.syncs), and tell their host so with a line
+-- of JSON on their standard output.
 -- @module live.services
 
 local clusters = require "live.cluster"
@@ -13,6 +15,7 @@ local live = require "live.core"
 local names = require("sim.services").names
 local program = require "cli.program"
 local requests = require "live.requests"
+local syncs = require "live.syncs"
 local value = require "sim.base.value"
 local waiting = require "live.waiting"
 
@@ -21,23 +24,37 @@ local services = {
   usage = { "[OPTIONS]" },
   about = { "Each " .. program.live .. " node starts this itself, so you rarely need to." },
   examples = { { "of another cluster", "services --cluster test" } },
-  options = clusters.with_options({}),
+  options = clusters.with_options({ syncs.OPTION }),
   status = "0 it was asked to end, 254 bad options, 255 could not start",
 }
 
+-- Returns the next timestamp. The status sends a probe, which tests the store with the same write.
+-- It gets no timestamp, so it may go to a server that does not sync.
+local function answer_ts(store, name, body)
+  local why = not body.is_probe and store.syncs:refusal()
+  if why then
+    return nil, errors.new("temporarily_unavailable", why)
+  end
+  local ts, err = store.bucket:next_number(name)
+  return ts and { type = "ts_ok", ts = not body.is_probe and ts or nil }, err
+end
+
 -- As in Maelstrom, a request of an unknown type gets no reply.
-local function answer(bucket, name, body, is_too_much)
+local function answer(store, name, body, is_too_much)
   local request = name ~= "lin-tso" and kv.parse(body)
   if body.type == "live_status" then -- see live.probes
     return { type = "live_status_ok" }
   elseif is_too_much and (request or name == "lin-tso") then
     return nil, errors.new("temporarily_unavailable", "too many requests wait for the services")
   elseif name == "lin-tso" then
-    local ts, err = bucket:next_number(name)
-    return ts and { type = "ts_ok", ts = ts }, err
+    return answer_ts(store, name, body)
   elseif request then
-    return bucket:update(name, request.key, function(text)
+    return store.bucket:update(name, request.key, function(text)
       local reply, cell = kv.apply(request, text and { text = text, value = value.decode(text) })
+      local why = cell and store.syncs:refusal()
+      if why then
+        return errors.body(errors.new("temporarily_unavailable", why))
+      end
       return reply, cell and cell.text
     end, body.type == "write")
   end
@@ -45,7 +62,7 @@ end
 
 -- Answers a node's message, or the request of a NATS client, which has an inbox and no envelope.
 -- Returns nil; or the receiver of a message that was dropped, and why.
-local function serve(cluster, bucket, request, is_too_much)
+local function serve(cluster, store, request, is_too_much)
   local name, text, inbox = request.subject:match("[^.]*$"), request.text, request.inbox
   local src, _ = inbox and clusters.client(inbox)
   if not inbox then
@@ -60,7 +77,7 @@ local function serve(cluster, bucket, request, is_too_much)
   if type(body) ~= "table" then
     return
   end
-  local reply, err = answer(bucket, name, body, is_too_much)
+  local reply, err = answer(store, name, body, is_too_much)
   reply = reply or err and errors.body(err)
   if not reply then
     return
@@ -75,6 +92,11 @@ end
 
 local function say(text)
   io.stderr:write(text, "\n")
+end
+
+local function report_refusing(is_refusing)
+  say(is_refusing and "the services refuse writes: " .. syncs.REFUSAL or "the services write again")
+  io.stdout:write(json.encode({ is_refusing = is_refusing }), "\n"):flush()
 end
 
 function services.main(opts)
@@ -95,9 +117,12 @@ function services.main(opts)
     return nil, why
   end
   local dropped, queue = drops.new(), requests.new(connection)
+  local store = { bucket = bucket,
+    syncs = syncs.new(connection, opts.allow_unsynced == true, report_refusing) }
   while queue:read() do
+    store.syncs:tick()
     for request, is_too_much in queue.take, queue do
-      local dest, reason = serve(cluster, bucket, request, is_too_much)
+      local dest, reason = serve(cluster, store, request, is_too_much)
       if dest then
         dropped:add(dest, reason)
       end

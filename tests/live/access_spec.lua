@@ -84,6 +84,7 @@ describe("a cluster of ./live", function()
     elseif not os.execute("command -v strace >/dev/null") then
       return pending("skipped: there is no strace")
     end
+    cluster.needs_syncs = true
     cluster:boot("a")
     cluster:insist("lin-kv", { type = "write", key = 1, value = 0 })
     lab.spawn("strace -f -e trace=fsync,fdatasync -p " .. server.node.pid, "syncs.out")
@@ -94,6 +95,39 @@ describe("a cluster of ./live", function()
     assert.is_true(select(2, sh:read("syncs.out"):gsub("sync%(", "")) >= 20)
   end)
 
+  it("refuses the services' writes on a server that may not sync, until it has the mark", function()
+    local cluster = machines.cluster("unsynced", { nodes = 1, program = SCRIPT, needs_syncs = true })
+    local host = cluster:boot("a")
+    local function await_status(pattern)
+      lab.await(pattern, function() return cluster:live("status").out:find(pattern) end)
+    end
+    local READ, WRITE = { type = "read", key = 1 }, { type = "write", key = 1, value = 2 }
+    lab.await("the services", function() return cluster:ask("lin-kv", READ).code == 20 end)
+    await_status("\nhealthy\n$") -- a cluster that writes to no service needs no syncs
+    for _, reply in ipairs({ cluster:ask("lin-kv", WRITE), cluster:ask("lin-tso", { type = "ts" }),
+      cluster:ask("seq-kv", { type = "cas", key = 1, from = 0, to = 1,
+        create_if_not_exists = true }) }) do
+      assert.equal(11, reply.code)
+      assert.matches("--allow-unsynced", reply.text, 1, true)
+    end
+    assert.equal(20, cluster:ask("lin-kv", READ).code)
+    assert.is_nil(cluster:ask("lin-tso", { type = "ts", is_probe = true }).ts)
+    await_status("not healthy:\n  the services on n0 refuse writes")
+    host:said("the services refuse writes")
+
+    -- NATS 2.9 cannot sync each write, so there even the mark changes nothing.
+    lab.stop(cluster.server)
+    cluster:serve(("-js -sd %s -c %s"):format(sh:path("unsynced/js"),
+      sh:write("marked.conf", (lab.configure("marked"):match("\nmappings[^\n]*")))))
+    if lab.can_sync then
+      await_status("\nhealthy\n$")
+      cluster:insist("lin-kv", WRITE)
+    else
+      lab.await("the services", function() return cluster:ask("lin-kv", READ).code == 20 end)
+      assert.matches("may not sync", cluster:ask("lin-kv", WRITE).text)
+    end
+  end)
+
   it("lets a client ask, but not pose as a node or a service", function()
     local cluster, client = configured("posing", 2)
     local hosts = cluster:boot_all({ "a", "b" })
@@ -101,6 +135,7 @@ describe("a cluster of ./live", function()
       sh:run("./live status --nats nats://127.0.0.1:" .. cluster.server.port).err)
     local note = whole("n1", { type = "note" })
     for _, subject in ipairs({ "hearsay-nodes.demo.n0", "hearsay-nodes.demo.lin-kv",
+      "hearsay.demo.lin-kv", "hearsay.demo.seq-kv", "hearsay.demo.lww-kv", "hearsay.demo.lin-tso",
       "$KV.hearsay-demo.formed", "$JS.API.STREAM.DELETE.KV_hearsay-demo" }) do
       assert.matches("Permissions Violation for Publish", client:publish(subject, note))
     end
@@ -115,11 +150,12 @@ describe("a cluster of ./live", function()
     -- The node would send the reply to these inboxes with its own permissions.
     local mirror = json.encode({ type = "mirror",
       reply = { type = "x", src = "n1", dest = "n0", body = { type = "note" } } })
-    for _, inbox in ipairs({ "hearsay-nodes.demo.n0", "$KV.hearsay-demo.formed" }) do
+    for _, inbox in ipairs({ "hearsay-nodes.demo.n0", "$KV.hearsay-demo.formed",
+      "hearsay.demo.lin-kv" }) do
       client:raw(("PUB hearsay.demo.n1 %s %d\r\n%s\r\n"):format(inbox, #mirror, mirror))
     end
-    lab.await("two drops", function()
-      return client:ask("n1", { type = "live_status" }).dropped == 2
+    lab.await("three drops", function()
+      return client:ask("n1", { type = "live_status" }).dropped == 3
     end)
 
     client:publish("hearsay.demo.n0", whole("c3", { type = "call" }))
@@ -129,8 +165,8 @@ describe("a cluster of ./live", function()
     client:publish("hearsay.demo.n0", (whole("c3", forged):gsub("_to", "\\u005fto")))
     assert.equal(10, client:ask("n0", forged).code)
 
-    client:publish("hearsay.demo.lin-kv", whole("n1", { type = "write", key = 1, value = 2 }))
-    assert.equal(20, client:ask("lin-kv", { type = "read", key = 1 }).code)
+    cluster:publish("hearsay.demo.lin-kv", whole("n1", { type = "write", key = 1, value = 2 }))
+    assert.equal(20, cluster:ask("lin-kv", { type = "read", key = 1 }).code)
 
     client:insist("n1", { type = "tell", whom = "n0" })
     assert.equal("c2 n1", lab.await("a node's message", function()

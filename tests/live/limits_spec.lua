@@ -74,8 +74,8 @@ describe("./live", function()
   end
 
   function Cluster:run()
-    self.pid = lab.spawn(("NATS_URL=%s ./live node --cluster %s --nodes 1 --allow-faults -- %s")
-      :format(self.url, self.name, "./node " .. script), self.name .. ".out")
+    self.pid = lab.spawn(("NATS_URL=%s ./live node --cluster %s --nodes 1 --allow-faults %s")
+      :format(self.url, self.name, "--allow-unsynced -- ./node " .. script), self.name .. ".out")
     self:await()
   end
 

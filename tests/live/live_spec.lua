@@ -76,7 +76,8 @@ describe("./live", function()
   end)
 
   it("is judged by the bench, with its services, twice", function()
-    start("two", "./node challenges/variants/lin_kv_service.lua", "--allow-faults")
+    start("two", "./node challenges/variants/lin_kv_service.lua",
+      "--allow-faults --allow-unsynced")
     wait_for("two")
     local command = ("./sim test --live %s/two -w lin-kv --rate 50 --time-limit 3 --json "
       .. "--store %s --concurrency 2n "

@@ -55,8 +55,12 @@ return function(sh, lab)
       self.server and self.server.port)
   end
 
-  -- Starts a host on a machine. `options` override those of the cluster.
+  -- Starts a host on a machine. `options` override those of the cluster. Most servers of the tests
+  -- do not sync, so today's hosts accept that, unless the cluster has `needs_syncs`.
   function Cluster:boot(machine, options)
+    if not self.needs_syncs and (self.tree or sh.root) == sh.root then
+      options = "--allow-unsynced " .. (options or "")
+    end
     self.boots = self.boots + 1
     local file = ("%s-%s-%d.out"):format(self.name, machine, self.boots)
     local folder = sh:path(self.name .. "/" .. machine)
@@ -130,7 +134,8 @@ return function(sh, lab)
 
   function machines.cluster(name, options)
     local cluster = setmetatable({ name = name, boots = 0, nodes = options.nodes or 3,
-      program = options.program, prefix = options.prefix or "" }, Cluster)
+      program = options.program, prefix = options.prefix or "",
+      needs_syncs = options.needs_syncs }, Cluster)
     if options.on then -- a server that runs already
       cluster.server = options.on
     else

@@ -71,8 +71,8 @@ local function commands(i, row)
   local lines, nodes = {}, row.nodes or 5
   for host = 1, nodes do
     lines[host] = ('tests/live/hosts on %d ./live node --nats %s --cluster t%d --nodes %d '
-      .. '--allow-faults -- %s >%s/%d-h%d 2>&1 & pids="$pids $!"'):format(host, SERVERS, i, nodes,
-      program, folder, i, host)
+      .. '--allow-faults --allow-unsynced -- %s >%s/%d-h%d 2>&1 & pids="$pids $!"')
+      :format(host, SERVERS, i, nodes, program, folder, i, host)
   end
   lines[#lines + 1] = ([[
     timeout %d sh -c 'until ./live status --nats %s --cluster t%d; do sleep 1; done' \

@@ -23,7 +23,8 @@ local function with_services(release, side, use)
     "nats-server -a 127.0.0.1 -p -1 --ports_file_dir . -js -sd values")
   local url = json.decode(release:output("old",
     "until grep -qs nats *.ports; do sleep 0.02; done; cat *.ports")).nats[1]
-  local _ <close> = start(release, side, "./live services --nats " .. url)
+  local _ <close> = start(release, side, "./live services --nats " .. url
+    .. (side == "new" and " --allow-unsynced" or ""))
   local function try(service, body)
     local ran = release:run(side, ("./live ask --nats %s %s %s"):format(url, service,
       shell.quote(json.encode(body))))

@@ -22,6 +22,7 @@ export class Hosts extends Cluster {
 
   launch(id, { tree, words }) {
     const options = ["--nats", this.url, "--drain", "1"];
+    if (tree === process.cwd()) options.push("--allow-unsynced"); // today's, on a plain server
     if (!this.named.has(id)) options.push("--id", id);
     this.named.add(id);
     const node = [`${tree}/node`, "--data", "{data}", ...words];
