@@ -9,7 +9,7 @@
   test-checked test-fuzz playground site test-site docs figures bench bench-guard bench-steady \
   bench-large variant-tables test-planted-bugs test-raft-libraries test-false-alarms test-recovery \
   test-mutants test-combinations test-faults test-checkers test-typos test-crashes test-soak test-nats \
-  test-reboots test-multi-host test-compatibility test-upgrade test-determinism test-valgrind dist \
+  test-reboots test-multi-host test-cut-links test-compatibility test-upgrade test-determinism test-valgrind dist \
   rockspec cross test-debian test-dist fuzz-programs
 
 # These store runs, and do not go through scripts/env, which says why this is set.
@@ -309,6 +309,11 @@ test-multi-host: ## run the challenges on five hosts with real servers, in names
 	@scripts/deps build live wasm go
 	@$(MAKE) -s all
 	@. scripts/env && scripts/isolated tests/live/hosts run ./node --lua tests/live/main.lua "$(ONLY)"
+
+test-cut-links: ## cut the links between three hosts with real servers, in namespaces, and check status and data
+	@scripts/deps build live
+	@$(MAKE) -s all
+	@. scripts/env && scripts/isolated tests/live/hosts run ./node --lua tests/live/cut_links.lua
 
 test-compatibility: ## check the last release's programs, and stored data of every format (ONLY=text; UPDATE=1: record)
 	@scripts/deps build
