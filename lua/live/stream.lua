@@ -198,7 +198,9 @@ function Stream:problem()
   if problem then
     return problem
   elseif not revision and is_full == nil then
-    return ("a write failed (%s): check the servers, and the subjects of the stream %s")
+    -- After a failed write to its disk, NATS ignores all writes, and only its log says why.
+    return ("a write failed (%s). If the disk of a NATS server has been full, make room and "
+      .. "restart that server. Otherwise read its log, and check the subjects of the stream %s")
       :format(reason, self.name)
   elseif (info.config.max_msgs or 0) > 0 and info.state.messages >= info.config.max_msgs then
     return ("the store of the bucket %s is full: raise the stream's max_msgs"):format(self.bucket)

@@ -3,8 +3,9 @@ local worlds = dofile("tests/live/units/world.lua")
 
 describe("live status", function()
   -- Returns its output and exit status. A node that is not listed does not answer.
-  local function status_of(releases, opts, subjects)
+  local function status_of(releases, opts, subjects, failures)
     local world, answers, out = worlds.new(), {}, nil
+    world.failures = failures or {}
     for id, release in pairs(releases) do
       table.insert(answers, json.encode({ type = "live_status_ok", node_id = id, is_ready = true,
         node_ids = { "n0", "n1", "n2" }, state = "ready", release = release or nil,
@@ -54,6 +55,13 @@ describe("live status", function()
     assert.equal(1, status)
     assert.matches("not healthy:\n  n0 cannot talk to n1 n2, .* Stop all nodes", out)
     assert.not_matches("under way", out)
+  end)
+
+  it("says that NATS needs a restart after a full disk, if it ignores writes", function()
+    local out, status = status_of({ n0 = "1.0.0", n1 = "1.0.0", n2 = "1.0.0" }, {}, nil,
+      { ["put ready"] = "Timeout" })
+    assert.equal(1, status)
+    assert.matches("has been full, make room and restart that server", out)
   end)
 
   it("does not count an answer without a release", function()
