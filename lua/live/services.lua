@@ -31,9 +31,9 @@ local services = {
 -- Returns the next timestamp. The status sends a probe, which tests the store with the same write.
 -- It gets no timestamp, so it may go to a server that does not sync.
 local function answer_ts(store, name, body)
-  local why = not body.is_probe and store.syncs:refusal()
-  if why then
-    return nil, errors.new("temporarily_unavailable", why)
+  local refusal = not body.is_probe and store.syncs:refusal()
+  if refusal then
+    return nil, refusal
   end
   local ts, err = store.bucket:next_number(name)
   return ts and { type = "ts_ok", ts = not body.is_probe and ts or nil }, err
@@ -51,9 +51,9 @@ local function answer(store, name, body, is_too_much)
   elseif request then
     return store.bucket:update(name, request.key, function(text)
       local reply, cell = kv.apply(request, text and { text = text, value = value.decode(text) })
-      local why = cell and store.syncs:refusal()
-      if why then
-        return errors.body(errors.new("temporarily_unavailable", why))
+      local refusal = cell and store.syncs:refusal()
+      if refusal then
+        return errors.body(refusal)
       end
       return reply, cell and cell.text
     end, body.type == "write")

@@ -1,13 +1,14 @@
---- Decides whether the services may write, which they may only if NATS syncs each write to its disk.
+--- Lets the services write only if NATS syncs each write to its disk.
 --
 -- By default NATS syncs every two minutes, and it tells an ordinary client nothing about that. So
--- the nats.conf of `hearsay new nats` has a mark beside `sync_interval: always`: it maps the subject
--- MARK to a request that the server answers itself. NATS 2.9, which cannot sync each write, does not
--- know that request either.
+-- the nats.conf of `hearsay new nats` has a mark beside `sync_interval: always`: it maps the
+-- subject MARK to a request that the server answers itself. NATS 2.9, which cannot sync each write,
+-- does not know that request either.
 --
 -- The mark shows only the server that we are connected to.
 -- @module live.syncs
 
+local errors = require "hearsay.errors"
 local machine = require "hearsay.machine"
 
 local MARK = "hearsay-nodes.syncs"
@@ -26,7 +27,7 @@ local syncs = {
 ---@field connection table see live.connection
 ---@field is_waived boolean whether the user has given --allow-unsynced
 ---@field on_change fun(is_refusing: boolean)
----@field is_refusing boolean whether we have refused a write, and have not seen the mark since
+---@field err? table the error for writes, if the last check has not found the mark
 ---@field marked_in? integer the count of reconnects of the connection on which we saw the mark
 ---@field next_check number
 local Syncs = {}
@@ -38,37 +39,41 @@ Syncs.__index = Syncs
 ---@return live.Syncs
 function syncs.new(connection, is_waived, on_change)
   return setmetatable({ connection = connection, is_waived = is_waived, on_change = on_change,
-    is_refusing = false, next_check = 0 }, Syncs)
+    next_check = 0 }, Syncs)
 end
 
---- Returns why the services must not write now, or nil if they may.
----@return string?
-function Syncs:refusal()
-  local connection = self.connection
-  local reconnects = connection:reconnects()
-  if self.is_waived or self.marked_in == reconnects then
-    return nil
-  elseif not connection:server() then
-    return "there is no server"
-  elseif machine.now() < self.next_check then
-    return syncs.REFUSAL
-  end
-  local is_refusing = not connection:ask(MARK, "", TIMEOUT)
-  if is_refusing then
-    self.next_check = machine.now() + RETRY
+-- Asks the server for the mark. A missing mark is the error `abort`, which scripts do not retry, so
+-- that their clients get the reason and not a timeout.
+function Syncs:check()
+  local reconnects, was_refusing = self.connection:reconnects(), self.err ~= nil
+  local answer, _, is_nobody = self.connection:ask(MARK, "", TIMEOUT)
+  if answer then
+    self.marked_in, self.err = reconnects, nil
   else
-    self.marked_in = reconnects
+    self.err = errors.new(is_nobody and "abort" or "temporarily_unavailable", syncs.REFUSAL)
+    self.next_check = machine.now() + RETRY
   end
-  if is_refusing ~= self.is_refusing then
-    self.is_refusing = is_refusing
-    self.on_change(is_refusing)
+  if was_refusing ~= (self.err ~= nil) then
+    self.on_change(not was_refusing)
   end
-  return is_refusing and syncs.REFUSAL or nil
+end
+
+--- Returns the error for a write, or nil if the services may write now.
+---@return table?
+function Syncs:refusal()
+  if self.is_waived or self.marked_in == self.connection:reconnects() then
+    return nil
+  elseif not self.connection:server() then
+    return errors.new("temporarily_unavailable", "there is no server")
+  elseif machine.now() >= self.next_check then
+    self:check()
+  end
+  return self.err
 end
 
 --- Looks for the mark again while the services refuse, so that the problem ends without a write.
 function Syncs:tick()
-  if self.is_refusing then
+  if self.err then
     self:refusal()
   end
 end

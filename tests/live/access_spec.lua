@@ -96,7 +96,8 @@ describe("a cluster of ./live", function()
   end)
 
   it("refuses the services' writes on a server that may not sync, until it has the mark", function()
-    local cluster = machines.cluster("unsynced", { nodes = 1, program = SCRIPT, needs_syncs = true })
+    local cluster = machines.cluster("unsynced",
+      { nodes = 1, program = SCRIPT, needs_syncs = true })
     local host = cluster:boot("a")
     local function await_status(pattern)
       lab.await(pattern, function() return cluster:live("status").out:find(pattern) end)
@@ -107,7 +108,7 @@ describe("a cluster of ./live", function()
     for _, reply in ipairs({ cluster:ask("lin-kv", WRITE), cluster:ask("lin-tso", { type = "ts" }),
       cluster:ask("seq-kv", { type = "cas", key = 1, from = 0, to = 1,
         create_if_not_exists = true }) }) do
-      assert.equal(11, reply.code)
+      assert.equal(14, reply.code)
       assert.matches("--allow-unsynced", reply.text, 1, true)
     end
     assert.equal(20, cluster:ask("lin-kv", READ).code)

@@ -1,6 +1,6 @@
 --- Runs two services on three hosts, each with its own server of NATS, and cuts the links between
---- the hosts: make test-cut-links. The status must name each cut, and be healthy again once the link
---- is back. In the end every node must have every acknowledged write.
+--- the hosts: make test-cut-links. The status must name each cut, and be healthy again once the
+--- link is back. In the end every node must have every acknowledged write.
 --
 --     tests/live/hosts run ./node --lua tests/live/cut_links.lua
 
@@ -68,7 +68,7 @@ local function ask(service, host, body)
   return live(service, host, "ask", ("--timeout 2 n%d '%s'"):format(host - 1, json.encode(body)))
 end
 
--- Waits until a function returns true. Otherwise it ends the test, with the function's second result.
+-- Waits until a function returns true. After a timeout, prints its second result and exits.
 ---@param what string
 ---@param look fun(): boolean, string?
 local function await(what, look)
@@ -79,7 +79,8 @@ local function await(what, look)
       print(("ok   %s, after %d s"):format(what, os.time() - began))
       return
     elseif os.time() > began + PATIENCE then
-      print(("FAIL %s\n%s\n%s"):format(what, detail or "", shell.output("tail " .. folder .. "/*.log")))
+      print(("FAIL %s\n%s"):format(what, detail or ""))
+      print(shell.output("tail " .. folder .. "/*.log"))
       os.exit(1)
     end
   until not os.execute("sleep 0.5")
@@ -170,7 +171,8 @@ await_status("starts", {})
 write_everywhere()
 
 for _, fault in ipairs({
-  { name = "one cut link", links = { "2 3" }, shows = { "n1 cannot hear n2", "n2 cannot hear n1" } },
+  { name = "one cut link", links = { "2 3" },
+    shows = { "n1 cannot hear n2", "n2 cannot hear n1" } },
   { name = "a host that is cut off", links = { "1 3", "2 3" }, shows = { "n2 is unreachable" } },
 }) do
   change("cut", fault.links)

@@ -22,7 +22,8 @@ describe("the health of a live cluster", function()
 
   it("names both ends of a cut link", function()
     local problems = judge({ n1 = { unheard = { "n2" } }, n2 = { unheard = { "n1" } } }).problems
-    assert.matches("^n1 cannot hear n2: check .*\nn2 cannot hear n1: ", table.concat(problems, "\n"))
+    assert.matches("^n1 cannot hear n2: check .*\nn2 cannot hear n1: ",
+      table.concat(problems, "\n"))
   end)
 
   it("lists a node that nobody reaches only once", function()
@@ -36,10 +37,12 @@ describe("the health of a live cluster", function()
       n2 = { reconnects = 3, unheard = {} } })
     local views = world:require("live.status_views")
     assert.matches("n2 has lost its connection to NATS 3 times\n\nnot healthy:\n"
-      .. "  n0 refuses new data.*%-%-max%-memory\n  n1 has waited 9 s for a sync: check its disk\n$",
-      views.screen(found))
-    for _, sample in ipairs({ 'healthy{cluster="demo"} 0', 'memory_full{cluster="demo",node="n0"} 1',
-      'sync_age_seconds{cluster="demo",node="n1"} 9', 'reconnects_total{cluster="demo",node="n2"} 3',
+      .. "  n0 refuses new data.*%-%-max%-memory\n"
+      .. "  n1 has waited 9 s for a sync: check its disk\n$", views.screen(found))
+    for _, sample in ipairs({ 'healthy{cluster="demo"} 0',
+      'memory_full{cluster="demo",node="n0"} 1',
+      'sync_age_seconds{cluster="demo",node="n1"} 9',
+      'reconnects_total{cluster="demo",node="n2"} 3',
       'unheard_peers{cluster="demo",node="n2"} 0' }) do
       assert.matches(sample .. "\n", views.prometheus(found), 1, true)
     end

@@ -73,8 +73,8 @@ describe("the peers of live", function()
   end)
 
   describe("of a formed cluster", function()
-    -- Lets time pass, in which the listed hosts only answer, as those of any release do. Returns the
-    -- number of greetings.
+    -- Lets time pass, in which the listed hosts only answer, as those of any release do. Returns
+    -- the number of greetings.
     local function run(seconds, answering)
       local count = 0
       for _ = 1, seconds * 4 do
