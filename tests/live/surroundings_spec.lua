@@ -57,8 +57,9 @@ describe("the surroundings of a host:", function()
       lab.stop(routes[i])
     end
     local shipped, logins = lab.configure("shipped")
+    local appended = shell.read("lua/docs/clusters.md"):match("```yaml\n( *server_name.-)```")
     for i = 1, 3 do
-      local text = (shipped .. shell.read("lua/docs/clusters.md"):match("```yaml\n(.-)```"))
+      local text = (shipped .. appended)
         :gsub("name: s1", "name: s" .. i):gsub('"192.0.2.1:6222', '"192.0.2.' .. i .. ":6222")
         :gsub("192.0.2.(%d):6222", function(k) return "127.0.0.1:" .. routes[tonumber(k)].port end)
         :gsub("nats%-data", sh:path("manual" .. i))
@@ -66,7 +67,7 @@ describe("the surroundings of a host:", function()
       urls[i] = servers[i].url:gsub("//", "//" .. logins.node)
     end
     local cluster = machines.cluster("manual", { nodes = 1, program = SCRIPT,
-      on = { url = table.concat(urls, ",") } })
+      on = { url = table.concat(urls, ",") }, needs_syncs = lab.can_sync })
     assert.not_matches("warning", cluster:boot("a"):said(" runs\n"):log())
     cluster:insist("lin-kv", { type = "write", key = 1, value = 7 })
     await_status(cluster, "\nhealthy")
