@@ -109,15 +109,16 @@ end
 --- Why this server does not serve, if it waits. The text continues "this node".
 ---@return string?
 function Succession:why_unavailable()
-  return self.is_waiting and "does not serve until a peer sends it the state, since "
-    .. describe(self) or nil
+  if self.is_waiting then
+    return "does not serve until a peer sends it the state, since " .. describe(self)
+  end
 end
 
---- Whether this server should ask the leader for a snapshot now. The snapshot covers the commit
---- index, so it then replaces all the entries in question.
+--- Whether a server that waits should ask the leader for a snapshot now. The snapshot covers the
+--- commit index, so it then replaces all the entries in question.
 ---@return boolean
 function Succession:wants_state()
-  return self.is_waiting and self.server.commit >= self.unsaved_to
+  return self.server.commit >= self.unsaved_to
 end
 
 --- Call this before the leader's entries or snapshot replace the entries after an index.
