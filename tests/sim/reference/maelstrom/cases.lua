@@ -11,6 +11,7 @@ local shell = dofile("tests/helpers/shell.lua")
 ---@field valid boolean the verdict that it must get
 ---@field files table<string, string>? the texts of files that it needs, by name
 ---@field is_from_readme boolean? such a case runs only in scripts/isolated
+---@field has_kills boolean? such a case runs only if Maelstrom has kills, and its nodes get --data
 
 ---@param name string
 ---@param task table
@@ -56,6 +57,31 @@ for _, entry in ipairs(catalogue) do
     if name then
       table.insert(cases, new_case("plain-" .. name, challenges.tasks[name], row[2]))
     end
+  end
+end
+
+-- The solutions that do not survive kills, each with the variant that does, if there is one.
+local FOR_KILLS = { ["3b"] = false, ["5c"] = "variants/kafka_5c_durable" }
+
+-- A case with kills and pauses, and with the challenge's partitions if it has any. Its limits do
+-- not apply, and a node that is down cannot be totally available. The interval is short, since
+-- Maelstrom ignores a node for good once it answers a client that has timed out.
+---@param task table
+---@param script string
+---@return maelstrom.Case
+local function kills_case(task, script)
+  local options, partitions = task.options:gsub(" %-%-nemesis partition", "")
+  options = options:gsub(" %-%-availability total", ""):gsub("%-%-rate 1000", "--rate 100")
+    :gsub("%-%-time%-limit %d+", "--time-limit 15")
+  local name = "kills-" .. task.name:gsub("^txn%-list%-", ""):gsub("^pn%-", "") -- to fit its column
+  return { name = name, task = {}, valid = true, has_kills = true,
+    arguments = ("%s --nemesis kill,pause%s --nemesis-interval 1 --bin ./node -- challenges/%s.lua")
+      :format(options, partitions > 0 and ",partition" or "", script) }
+end
+
+for _, task in ipairs(challenges.all) do
+  if FOR_KILLS[task.name] ~= false then
+    table.insert(cases, kills_case(task, FOR_KILLS[task.name] or task.script))
   end
 end
 

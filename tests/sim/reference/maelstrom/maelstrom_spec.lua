@@ -10,6 +10,7 @@ local shell = dofile("tests/helpers/shell.lua")
 local MOCK = [[
 #!/bin/sh
 here=$(dirname "$0")
+[ "$2" = --help ] && exec cat "$here/help"
 printf '%s|' "$@" >"$here/arguments"
 while [ "$1" != --bin ]; do shift; done
 [ -x "$2" ] || exit 255
@@ -38,6 +39,7 @@ describe("make test-maelstrom", function()
 
   local function run(only, mock, variables)
     mock = mock or {}
+    sh:write("a release/help", mock.help or "--nemesis FAULTS")
     sh:write("a release/status", tostring(mock.status or 0))
     sh:write("a release/results.edn", mock.results or RESULTS:format(99, true))
     sh:write("a release/history.edn", mock.history or HISTORY:format(1))
@@ -76,6 +78,13 @@ describe("make test-maelstrom", function()
   it("prints the figures of both sides, with spaces in the paths", function()
     expect(0, "✔ 3a +valid +1.25 +77 +99 +valid +[0.]+ +0 +0 +valid\n.*1 passed, 0 failed",
       run("3a"))
+  end)
+
+  it("runs a row with kills, on a disk, only if Maelstrom has kills #slow", function()
+    expect(0, "no %-%-nemesis kill.*0 passed, 0 failed, 1 skipped", run("kills-1"))
+    expect(0, "✔ kills%-1", run("kills-1", { help = "`partition`; `kill`, which kills" }))
+    assert.matches("|kill,pause|.*|%-%-|%-%-data|/.*/kills%-1/data|challenges/echo_1.lua|",
+      sh:read("a release/arguments"))
   end)
 
   it("finds Maelstrom by its folder, and by a link in the PATH #slow", function()

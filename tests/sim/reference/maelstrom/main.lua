@@ -65,13 +65,26 @@ local function find_launcher(given)
   return path
 end
 
+-- Whether Maelstrom's nemesis can kill nodes. Release 0.2.4 has only partitions.
+---@param launcher string
+---@return boolean
+local function can_kill(launcher)
+  local help = shell.output(shell.quote(launcher) .. " test --help 2>&1 </dev/null")
+  return help:find("`kill`", 1, true) ~= nil
+end
+
 local chosen, launcher = choose(variable("ONLY")), find_launcher(variable("MAELSTROM"))
+local has_kills = lists.find(chosen, function(case) return case.has_kills end)
+  and can_kill(launcher)
 local failed, skipped = 0, 0
 io.stdout:setvbuf("line")
 print(report.HEADER)
 for _, case in ipairs(chosen) do
   if case.is_from_readme and isolation.obstacle() then
     print(case.name .. " is " .. isolation.obstacle())
+    skipped = skipped + 1
+  elseif case.has_kills and not has_kills then
+    print(case.name .. " is skipped, since this Maelstrom has no --nemesis kill")
     skipped = skipped + 1
   else
     local is_passed, text = report.row(case, run(case, launcher, FOLDER .. "/" .. case.name))

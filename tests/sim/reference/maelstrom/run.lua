@@ -95,13 +95,24 @@ local function with_results(outcome, store)
   return outcome
 end
 
+-- The simulator gives nodes a disk in a run with kills, but Maelstrom's nodes need --data.
+---@param case maelstrom.Case
+---@return string
+local function maelstrom_arguments(case)
+  if case.has_kills then
+    return (case.arguments:gsub(" %-%- ", ' -- --data "$PWD/data" ', 1))
+  end
+  return case.arguments
+end
+
 ---@param case maelstrom.Case
 ---@param launcher string the absolute path of Maelstrom
 ---@param folder string for the logs and the stored runs; it is emptied first
 ---@return maelstrom.Outcomes
 return function(case, launcher, folder)
   prepare(folder, case.files or {})
-  local real = execute(folder, "maelstrom.log", shell.quote(launcher) .. " test " .. case.arguments)
+  local real = execute(folder, "maelstrom.log",
+    shell.quote(launcher) .. " test " .. maelstrom_arguments(case))
   local simulated = execute(folder, "simulator.log",
     HEARSAY .. " test --no-strict --seed 1 --store simulated " .. case.arguments)
   local outcomes = {
