@@ -1,5 +1,7 @@
 -- Runs with --nemesis kill, in which nodes restart as under Maelstrom's main branch.
 
+local clusters = require "sim.run.cluster"
+local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local options = require "sim.options"
 local runner = require "sim.run.runner"
@@ -50,4 +52,39 @@ describe("a node that --nemesis kill restarts", function()
   it("gets no waiting messages in a run that Maelstrom could not make", function()
     assert.equal(0, largest_backlog(logs_of("--faults", "kill:n0@1-2")))
   end)
+end)
+
+describe("a solution without a disk that Maelstrom restarts in a quiet cluster", function()
+  local BROADCAST = { { type = "broadcast", message = 7 }, { type = "read" }, '"messages":[7]' }
+  local ADD = { { type = "add", delta = 7 }, { type = "read" }, '"value":7' }
+  local TXN = { { type = "txn", txn = { { "w", 1, 7 } } },
+    { type = "txn", txn = { { "r", 1, json.null } } }, '["r",1,7]' }
+
+  for name, case in pairs({ broadcast_3c = BROADCAST, broadcast_3d = BROADCAST,
+    broadcast_3e = BROADCAST, g_counter_4 = ADD, pn_counter = ADD, txn_6b = TXN, txn_6c = TXN,
+    g_set = { { type = "add", element = 7 }, { type = "read" }, '"value":[7]' } }) do
+    it("gets back what its peers have: " .. name, function()
+      local write, read, expected = table.unpack(case)
+      local cluster = assert(clusters.new({ command = { "challenges/" .. name .. ".lua" }, seed = 1,
+        nodes = { "n0", "n1", "n2" }, starts_as_maelstrom = true }))
+      local function ask(id, body)
+        local answer
+        cluster:client():request(id, body, 5, function(reply) answer = reply end)
+        cluster.world:run(10)
+        return json.encode(answer)
+      end
+      assert(cluster:init())
+      for _, id in ipairs(case == BROADCAST and cluster.nodes or {}) do
+        ask(id, { type = "topology",
+          topology = { n0 = { "n1" }, n1 = { "n0", "n2" }, n2 = { "n1" } } })
+      end
+      ask("n0", write)
+      for _, id in ipairs(cluster.nodes) do
+        cluster.world:kill(id)
+        cluster:restart(id)
+        cluster.world:run(10) -- Maelstrom's time for recovery
+        assert.matches(expected, ask(id, read), 1, true)
+      end
+    end)
+  end
 end)
