@@ -13,7 +13,6 @@
 
 local gossip = require "hearsay.gossip"
 local link = require "hearsay.gossip.link"
-local nesting = require "hearsay.nesting"
 local node = require "hearsay"
 local seen = require "hearsay.seen"
 local tasks = require "hearsay.tasks"
@@ -54,7 +53,6 @@ local function pass_on()
 end
 
 node.on("broadcast", { message = "any" }, function(msg) -- from a client
-  nesting.check(msg.body.message) -- refuses a value that the node cannot keep or send on
   if values:add(msg.body.message) then
     pass_on()
   end

@@ -1,5 +1,6 @@
 #include "bind/bind.h"
 
+#include "node/tasks/task_data.h"
 #include "script/slips.h"
 
 void bind_new_type(lua_State *L, const char *name, const luaL_Reg *meta, const luaL_Reg *methods)
@@ -70,6 +71,42 @@ void bind_refuse(lua_State *L, const char *where, int argument, const char *expe
   lua_pushstring(L, expected);
   lua_pushvalue(L, argument);
   lua_call(L, 4, 0);
+}
+
+/* Whether an argument is a list, and the next one its length. seen:since, seen:difference and
+ * log:read return those, so `a:merge(b:since(version))` passes both. */
+static bool is_list_with_length(lua_State *L, int argument)
+{
+  return lua_isinteger(L, argument + 1) && value_is_array(L, argument) &&
+         luaL_len(L, argument) == lua_tointeger(L, argument + 1);
+}
+
+void bind_refuse_surplus(lua_State *L, const char *where, int count)
+{
+  const int top = lua_gettop(L);
+  for (int argument = 1; argument <= count; argument++)
+    if (is_list_with_length(L, argument))
+      return;
+  state_require(L, "hearsay.internal.expect"); // expect
+  lua_getfield(L, -1, "no_more");
+  lua_pushstring(L, where);
+  lua_pushvalue(L, count + 1);
+  if (top > count + 1)
+    lua_pushvalue(L, count + 2);
+  lua_call(L, lua_gettop(L) - top - 2, 0);
+  lua_settop(L, top);
+}
+
+void bind_check_intake(lua_State *L, const char *check, int argument, struct slice text)
+{
+  enum { ALWAYS_FITS = 248 }; /* so short a text has at most 124 levels, and fits any message */
+  if (text.length <= ALWAYS_FITS || node_of(L) == nullptr || !task_serves_client(node_of(L)))
+    return;
+  state_require(L, "hearsay.internal.intake"); // intake
+  lua_getfield(L, -1, check);
+  lua_pushvalue(L, argument);
+  lua_call(L, 1, 0);
+  lua_pop(L, 1);
 }
 
 int64_t bind_check_duration_us(lua_State *L, int argument)

@@ -14,6 +14,14 @@
 
 #include <string.h>
 
+/* Reads a flag. A table there would be options, which these functions do not have. */
+static bool check_flag(lua_State *L, const char *where, int argument)
+{
+  if (lua_istable(L, argument))
+    bind_refuse(L, where, argument, "true or false");
+  return lua_toboolean(L, argument);
+}
+
 /*** Encodes a value. A table with the elements 1 to n becomes an array, any other table an object.
  * An empty table becomes `{}`, unless it comes from json.array or from a decoded array.
  * @param value
@@ -22,9 +30,10 @@
  * @raise if JSON has no such value; the message contains the path to it */
 static int encode(lua_State *L)
 {
+  bind_no_more(L, "json.encode", 2);
   luaL_checkany(L, 1);
   struct error e;
-  if (value_push_text(L, 1, lua_toboolean(L, 2) ? VALUE_SORTED_KEYS : 0, &e) != 0)
+  if (value_push_text(L, 1, check_flag(L, "json.encode", 2) ? VALUE_SORTED_KEYS : 0, &e) != 0)
     return luaL_error(L, "%s", e.text);
   return 1;
 }
@@ -38,9 +47,10 @@ static int encode(lua_State *L)
  * @return the value; or nil and a message with the position of the wrong byte, from 0 */
 static int decode(lua_State *L)
 {
+  bind_no_more(L, "json.decode", 3);
   struct slice text = bind_check_slice(L, 1);
-  int flags =
-    (lua_toboolean(L, 2) ? VALUE_UNIQUE_KEYS : 0) | (lua_toboolean(L, 3) ? VALUE_WIDE : 0);
+  int flags = (check_flag(L, "json.decode", 2) ? VALUE_UNIQUE_KEYS : 0) |
+              (check_flag(L, "json.decode", 3) ? VALUE_WIDE : 0);
   struct error e;
   return value_decode(L, text, flags, &e) == 0 ? 1 : bind_push_result(L, -1, &e);
 }
@@ -50,6 +60,7 @@ static int decode(lua_State *L)
  * @treturn table t itself */
 static int array(lua_State *L)
 {
+  bind_no_more(L, "json.array", 1);
   if (lua_isnoneornil(L, 1)) {
     lua_settop(L, 0);
     lua_newtable(L);
@@ -69,6 +80,7 @@ static int array(lua_State *L)
  * @treturn boolean */
 static int is_array(lua_State *L)
 {
+  bind_no_more(L, "json.is_array", 1);
   lua_pushboolean(L, value_is_array(L, 1));
   return 1;
 }
@@ -79,6 +91,7 @@ static int is_array(lua_State *L)
  * @raise if the text is not valid */
 static int raw(lua_State *L)
 {
+  bind_no_more(L, "json.raw", 1);
   struct slice text = bind_check_slice(L, 1);
   struct error e;
   if (value_decode(L, text, 0, &e) != 0)

@@ -19,6 +19,7 @@
 #include "node/intake.h"
 #include "script/lazy.h"
 #include "wire/number.h"
+#include "wire/utf8.h"
 
 #include <string.h>
 
@@ -73,6 +74,18 @@ static struct slice check_key(lua_State *L)
   return key;
 }
 
+/* Raises unless the key at index 2 is UTF-8, since no reply could name it. Only changes check
+ * this, so the entries that an earlier release has stored under such a key can be read. */
+static void check_new_key(lua_State *L, struct slice key)
+{
+  const char *const end = key.data + key.length;
+  for (const char *at = utf8_plain_end(key.data, end); at < end;) {
+    const size_t length = (unsigned char)*at < 0x80 ? 1 : utf8_sequence(at, end);
+    luaL_argcheck(L, length > 0, 2, "expected a key in UTF-8, got other bytes");
+    at += length;
+  }
+}
+
 /* As check, for a method whose result depends on all keys. */
 static struct log *check_all_keys(lua_State *L)
 {
@@ -118,15 +131,20 @@ static struct slice check_value(lua_State *L, int argument, char digits[NUMBER_I
 {
   struct error e;
   struct logs *l = lua_touserdata(L, 1);
-  charge(L, l);                                /* raises before it grows past the limit */
-  if (l->disk == nullptr || l->disk->is_gated) /* the library's stores check for themselves */
+  /* The library's stores check for themselves. */
+  const bool is_scripts = l->disk == nullptr || l->disk->is_gated;
+  charge(L, l); /* raises before it grows past the limit */
+  if (is_scripts)
     intake_check(L);
   luaL_checkany(L, argument);
   if (lua_isinteger(L, argument))
     return (struct slice){digits, number_write_int(digits, lua_tointeger(L, argument))};
   if (value_push_text(L, argument, VALUE_SORTED_KEYS, &e) != 0)
     luaL_argerror(L, argument, lua_pushfstring(L, "cannot be in a log: %s", e.text));
-  return bind_check_slice(L, -1);
+  const struct slice text = bind_check_slice(L, -1);
+  if (is_scripts)
+    bind_check_intake(L, "check_entry", argument, text);
+  return text;
 }
 
 /* --- changes ----------------------------------------------------------------- */
@@ -163,12 +181,16 @@ static struct entries_range find(lua_State *L, struct slice key, struct log_quer
  * @treturn[1] integer the offset
  * @treturn[2] nil
  * @treturn[2] string the reason: there is no higher offset
- * @raise if the value cannot be encoded as JSON */
+ * @raise if the key is not UTF-8, or the value cannot be encoded as JSON. A client's request gets
+ *   error 12 for a value that is nested too deeply to be read back, and 11 if the memory is full */
 static int append(lua_State *L)
 {
+  bind_no_more(L, "log:append", 3);
   char digits[NUMBER_INT_MAX];
   (void)check(L);
-  struct slice key = bind_check_slice(L, 2), value = check_value(L, 3, digits);
+  struct slice key = bind_check_slice(L, 2);
+  check_new_key(L, key);
+  struct slice value = check_value(L, 3, digits);
   int64_t offset = changed(L, log_append(check_open(L), key, value));
   if (offset == LOG_FULL) {
     lua_pushnil(L);
@@ -186,12 +208,14 @@ static int append(lua_State *L)
  * @treturn[1] boolean true if it is new, false if the same value was there
  * @treturn[2] nil
  * @treturn[2] string the reason: the offset has another value
- * @raise if the value cannot be encoded as JSON, and as read */
+ * @raise as append, and as read */
 static int insert(lua_State *L)
 {
+  bind_no_more(L, "log:insert", 4);
   char digits[NUMBER_INT_MAX];
   struct slice key = check_key(L);
   int64_t offset = check_offset(L, 3);
+  check_new_key(L, key);
   struct slice value = check_value(L, 4, digits);
   int64_t result = changed(L, log_insert(check_open(L), key, offset, value));
   if (result == LOG_CONFLICT) {
@@ -209,9 +233,11 @@ static int insert(lua_State *L)
  * @treturn integer the committed offset now */
 static int commit(lua_State *L)
 {
+  bind_no_more(L, "log:commit", 3);
   struct slice key = check_key(L);
   struct logs *l = lua_touserdata(L, 1);
   int64_t offset = check_offset(L, 3);
+  check_new_key(L, key);
   charge(L, l);
   task_note_effect(node_of(L));
   lua_pushinteger(L, changed(L, log_commit(check_open(L), key, offset)));
@@ -226,11 +252,14 @@ static int commit(lua_State *L)
  * @treturn integer the start offset now */
 static int retain(lua_State *L)
 {
+  bind_no_more(L, "log:retain", 3);
   struct slice key = check_key(L);
   struct logs *l = lua_touserdata(L, 1);
   int64_t offset = check_offset(L, 3);
-  if (!log_has_below(check_open(L), key, offset))
-    charge(L, l); /* a call that drops entries must work at the limit too */
+  if (!log_has_below(check_open(L), key, offset)) { /* a call that drops entries always works */
+    check_new_key(L, key);
+    charge(L, l);
+  }
   task_note_effect(node_of(L));
   lua_pushinteger(L, changed(L, log_trim(check_open(L), key, offset)));
   if (bytes_of(l) < l->charged)
@@ -286,6 +315,7 @@ static struct entries_range find_entries(lua_State *L)
  * @raise if the file was damaged after opening */
 static int read(lua_State *L)
 {
+  bind_no_more(L, "log:read", 6);
   struct entries_range range = find_entries(L);
   lazy_push(L, range.text, (lua_Integer)range.count);
   lua_pushinteger(L, (lua_Integer)range.count);
@@ -305,6 +335,7 @@ static int read(lua_State *L)
  * @raise as read */
 static int entries(lua_State *L)
 {
+  bind_no_more(L, "log:entries", 6);
   return bind_push_decoded(L, find_entries(L).text);
 }
 
@@ -323,6 +354,7 @@ static int push_offset(lua_State *L, int64_t offset)
  * @treturn ?integer nil if the key never had entries or a start offset */
 static int last(lua_State *L)
 {
+  bind_no_more(L, "log:last", 2);
   const struct slice key = check_key(L);
   return push_offset(L, log_key(check_open(L), key).last);
 }
@@ -332,6 +364,7 @@ static int last(lua_State *L)
  * @treturn ?integer nil if there is none */
 static int committed(lua_State *L)
 {
+  bind_no_more(L, "log:committed", 2);
   const struct slice key = check_key(L);
   return push_offset(L, log_key(check_open(L), key).committed);
 }
@@ -341,6 +374,7 @@ static int committed(lua_State *L)
  * @treturn integer 0 unless retain has set it */
 static int start(lua_State *L)
 {
+  bind_no_more(L, "log:start", 2);
   const struct slice key = check_key(L);
   return push_offset(L, log_key(check_open(L), key).start);
 }
@@ -350,6 +384,7 @@ static int start(lua_State *L)
  * @treturn integer */
 static int count(lua_State *L)
 {
+  bind_no_more(L, "log:count", 2);
   const struct slice key = check_key(L);
   lua_pushinteger(L, (lua_Integer)log_key(check_open(L), key).count);
   return 1;
@@ -359,6 +394,7 @@ static int count(lua_State *L)
  * @treturn table array of strings */
 static int keys(lua_State *L)
 {
+  bind_no_more(L, "log:keys", 1);
   const struct log *l = check_all_keys(L);
   size_t key_count;
   struct slice *names;
@@ -429,6 +465,7 @@ static int wait_for_sync(lua_State *L, int status, lua_KContext records)
  * @raise as node.sleep */
 static int sync_log(lua_State *L)
 {
+  bind_no_more(L, "log:sync", 1);
   struct error e;
   const struct logs *l = check(L);
   if (l->disk == nullptr)
@@ -467,6 +504,7 @@ static int wait_for_compaction(lua_State *L, int status, lua_KContext has_begun)
  * @raise as node.sleep */
 static int compact(lua_State *L)
 {
+  bind_no_more(L, "log:compact", 1);
   if (check(L)->disk == nullptr)
     return bind_push_result(L, 1, nullptr);
   (void)task_that_may_wait(L, "log:compact");
@@ -478,6 +516,7 @@ static int compact(lua_State *L)
  * @treturn integer the number of its files: 1, or 0 for logs in memory */
 static int size(lua_State *L)
 {
+  bind_no_more(L, "log:size", 1);
   const struct durable *disk = check(L)->disk;
   lua_pushinteger(L, disk != nullptr ? (lua_Integer)disk->wal.current.bytes : 0);
   lua_pushinteger(L, disk != nullptr);
@@ -489,6 +528,7 @@ static int size(lua_State *L)
  *   a torn write that it cut off */
 static int recovered(lua_State *L)
 {
+  bind_no_more(L, "log:recovered", 1);
   const struct durable *disk = check(L)->disk;
   struct recovered found = {};
   if (disk != nullptr)
@@ -577,6 +617,7 @@ static int new_logs(lua_State *L)
     bind_refuse(L, "log.new", 1, "no name, since these logs are in memory (see log.open)");
   if (lua_istable(L, 1) && !is_module(L, 1))
     bind_refuse(L, "log.new", 1, "no options, since these logs are in memory (see log.open)");
+  bind_no_more(L, "log.new", 0);
   (void)push_logs(L, sizeof(struct logs));
   return 1;
 }
@@ -638,6 +679,7 @@ static int check_gate_option(lua_State *L)
  * @raise before init, and outside of a node */
 static int open_logs(lua_State *L)
 {
+  bind_no_more(L, "log.open", 2);
   struct error e;
   struct slice name = check_name(L);
   const int is_gated = check_gate_option(L);
@@ -681,8 +723,16 @@ static int close_if_open(lua_State *L, struct error *e)
  * @raise if that sync fails, unless the script has called `sync` for those changes */
 static int close_logs(lua_State *L)
 {
+  bind_no_more(L, "log:close", 1);
   struct error e;
   return close_if_open(L, &e) == 0 ? 0 : luaL_error(L, "log:close: %s", e.text);
+}
+
+/* __close, which also gets an error. */
+static int leave_scope(lua_State *L)
+{
+  lua_settop(L, 1);
+  return close_logs(L);
 }
 
 static int collect(lua_State *L)
@@ -712,7 +762,7 @@ int bind_log(lua_State *L)
   static const luaL_Reg meta[] = {{"__len", length},
                                   {"__tostring", to_string},
                                   {"__gc", collect},
-                                  {"__close", close_logs},
+                                  {"__close", leave_scope},
                                   {nullptr, nullptr}};
   static const luaL_Reg functions[] = {{"new", new_logs}, {"open", open_logs}, {nullptr, nullptr}};
   bind_new_type(L, LOG_TYPE, meta, methods);

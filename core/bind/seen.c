@@ -66,28 +66,34 @@ static void charge(lua_State *L, struct set *s)
 }
 
 /* Adds the value at `index`. Returns whether it is new. */
-static int add_value(lua_State *L, const struct set *s, int index)
+static int add_value(lua_State *L, const struct set *s, int index, bool checks_intake)
 {
   int result;
-  if (lua_isinteger(L, index))
+  if (lua_isinteger(L, index)) {
     result = seen_add_int(s->seen, lua_tointeger(L, index));
-  else if (lua_isnil(L, index))
+  } else if (lua_isnil(L, index)) {
     return luaL_error(L, "cannot add nil to a set");
-  else
-    result = seen_add_text(s->seen, push_text(L, index));
+  } else {
+    const struct slice text = push_text(L, index);
+    if (checks_intake)
+      bind_check_intake(L, "check_value", index, text);
+    result = seen_add_text(s->seen, text);
+  }
   return result >= 0 ? result : luaL_error(L, "out of memory");
 }
 
 /*** Adds a value. O(1).
  * @param value any JSON value
  * @treturn boolean true if it is new
- * @raise if it cannot be encoded as JSON */
+ * @raise if it cannot be encoded as JSON. In the handler of a client's request also as
+ *   nesting.check, if the node could not keep the value or send it on */
 static int add(lua_State *L)
 {
+  bind_no_more(L, "seen:add", 2);
   struct set *s = check(L);
   charge(L, s);
   intake_check(L);
-  const int is_new = add_value(L, s, 2);
+  const int is_new = add_value(L, s, 2, true);
   if (is_new)
     s->added_version = seen_count(s->seen);
   lua_pushboolean(L, is_new);
@@ -128,7 +134,7 @@ static lua_Integer add_all(lua_State *L, struct set *s, int list)
   int (*const get_item)(lua_State *, int, lua_Integer) =
     lua_istable(L, list) ? lua_rawgeti : lua_geti;
   for (lua_Integer i = 1; get_item(L, list, i) != LUA_TNIL; i++) {
-    if (add_value(L, s, top + 1)) {
+    if (add_value(L, s, top + 1, false)) {
       count++;
       charge(L, s);
     }
@@ -152,6 +158,7 @@ static int is_from_peer(const struct node *n)
  * @treturn integer the number of new values */
 static int merge(lua_State *L)
 {
+  bind_no_more(L, "seen:merge", 2);
   struct set *s = check(L);
   const struct node *n = node_of(L);
   intake_check(L);
@@ -167,6 +174,7 @@ static int merge(lua_State *L)
  * @treturn boolean */
 static int has(lua_State *L)
 {
+  bind_no_more(L, "seen:has", 2);
   struct set *s = check(L);
   lua_pushboolean(L, lua_isinteger(L, 2) ? seen_has_int(s->seen, lua_tointeger(L, 2))
                                          : seen_has_text(s->seen, push_text(L, 2)));
@@ -177,8 +185,16 @@ static int has(lua_State *L)
  * @treturn integer */
 static int version(lua_State *L)
 {
+  bind_no_more(L, "seen:version", 1);
   lua_pushinteger(L, (lua_Integer)seen_count(check(L)->seen));
   return 1;
+}
+
+/* __len, which gets its operand twice. */
+static int length(lua_State *L)
+{
+  lua_settop(L, 1);
+  return version(L);
 }
 
 static size_t check_version(lua_State *L, int argument)
@@ -199,6 +215,7 @@ static size_t check_version(lua_State *L, int argument)
  * @treturn integer the number of values in it */
 static int since(lua_State *L)
 {
+  bind_no_more(L, "seen:since", 3);
   struct set *s = check(L);
   size_t max_bytes = SIZE_MAX;
   if (lua_type(L, 3) == LUA_TNUMBER && lua_tonumber(L, 3) < (lua_Number)SIZE_MAX)
@@ -215,6 +232,7 @@ static int since(lua_State *L)
  * @treturn table array */
 static int values(lua_State *L)
 {
+  bind_no_more(L, "seen:values", 2);
   struct set *s = check(L);
   return bind_push_decoded(L, seen_since(s->seen, check_version(L, 2)));
 }
@@ -232,6 +250,7 @@ static size_t check_buckets(lua_State *L, lua_Integer count, int argument)
  * @treturn table array of integers */
 static int digest(lua_State *L)
 {
+  bind_no_more(L, "seen:digest", 2);
   struct set *s = check(L);
   size_t count = check_buckets(L, luaL_optinteger(L, 2, 64), 2);
   uint64_t sums[SEEN_BUCKETS];
@@ -252,6 +271,7 @@ static int digest(lua_State *L)
  * @treturn integer the number of values in it */
 static int difference(lua_State *L)
 {
+  bind_no_more(L, "seen:difference", 2);
   struct set *s = check(L);
   luaL_checktype(L, 2, LUA_TTABLE);
   lazy_fill(L, 2);
@@ -359,6 +379,7 @@ static void sample(const struct collection *self, collection_visitor *visit, voi
  * @treturn seen */
 static int new_set(lua_State *L)
 {
+  bind_no_more(L, "seen.new", 1);
   lua_settop(L, 1);
   struct set *s = lua_newuserdatauv(L, sizeof *s, 0);
   *s = (struct set){.splice = {items}, .collection = {.size = size_of, .sample = sample}};
@@ -382,7 +403,7 @@ int bind_seen(lua_State *L)
     {"has", has},       {"merge", merge},           {"since", since},
     {"values", values}, {"version", version},       {nullptr, nullptr}};
   static const luaL_Reg meta[] = {
-    {"__len", version},   {"__newindex", refuse_change},
+    {"__len", length},    {"__newindex", refuse_change},
     {"__pairs", iterate}, {"__tostring", to_string},
     {"__gc", collect},    {VALUE_SPLICE_FIELD, nullptr}, /* a mark, not a function */
     {nullptr, nullptr}};

@@ -100,7 +100,8 @@ end
 --   may return nil and an error
 -- @tparam[opt] fun(keys:{string,...}):table script.committed_all in place of committed: returns key
 --   to offset
-function kafka.serve(script)
+function kafka.serve(script, ...)
+  expect.no_more("kafka.serve", ...)
   expect.that("kafka.serve", type(script) == "table" and rawget(script, 1) == nil,
     "a table of functions", script)
   take_options("kafka.serve", FUNCTIONS, script)
@@ -191,7 +192,10 @@ end
 -- @tparam[opt] integer max messages of a key at most
 -- @tparam[opt] integer below only messages with lower offsets than this
 -- @treturn table key to array
-function kafka.read(logs, offsets, keys, max, below)
+function kafka.read(logs, offsets, keys, max, below, surplus)
+  if surplus ~= nil then
+    expect.no_more("kafka.read", surplus)
+  end
   local function read(key, room)
     local frame = #json.encode(key) + #":[],"
     local entries, count, _, bytes = logs:read(key, offsets[key], max, below,
@@ -218,7 +222,10 @@ end
 -- @tparam string key
 -- @tparam number keep how many committed offsets to keep; math.huge keeps all
 -- @tparam[opt] integer below messages from this offset on count as not committed, and stay
-function kafka.retain(logs, key, keep, below)
+function kafka.retain(logs, key, keep, below, surplus)
+  if surplus ~= nil then
+    expect.no_more("kafka.retain", surplus)
+  end
   local after = math.min(logs:committed(key) or -1, logs:last(key) or -1) + 1
   local from = math.min(after, below or after) - keep
   if from > 0 then
@@ -232,7 +239,10 @@ end
 -- @tparam err err
 -- @return the value
 -- @raise `err` if the value is nil
-function kafka.need(value, err)
+function kafka.need(value, err, surplus)
+  if surplus ~= nil then
+    expect.no_more("kafka.need", surplus)
+  end
   if value == nil then
     error(err, 0)
   end
@@ -243,7 +253,8 @@ end
 -- @tparam store store see hearsay.kv
 -- @treturn fun(key:string,offset:integer) commit, as kafka.serve takes it
 -- @treturn fun(key:string):integer? committed, as kafka.serve takes it
-function kafka.commits_in(store)
+function kafka.commits_in(store, ...)
+  expect.no_more("kafka.commits_in", ...)
   local function commit(key, offset)
     kafka.need(store:update("committed " .. key, function(now)
       return offset > now and offset or nil

@@ -44,6 +44,7 @@
 -- - Nodes keep contacting the neighbours that they lost, so the graph reconnects after a partition.
 
 local cluster = require "hearsay.internal.cluster"
+local expect = require "hearsay.internal.expect"
 local json = require "hearsay.json"
 local node = require "hearsay"
 local own = require "hearsay.internal.own"
@@ -402,9 +403,10 @@ end
 --- modify them.
 ---@param options? hearsay.membership.start.options
 ---@return hearsay.membership.View
-function membership.start(options)
+function membership.start(options, ...)
+  expect.no_more("membership.start", ...)
   if node.id then
-    require("hearsay.internal.expect").main_part("membership.start")
+    expect.main_part("membership.start")
   end
   local self = setmetatable({
     options = take_options("membership.start", OPTIONS, options or {}),
@@ -420,7 +422,8 @@ end
 
 --- Registers a function that is called when a node becomes a neighbour or stops being one.
 ---@param fn fun(id: string, is_up: boolean) the listener, which must not wait
-function View:on_change(fn)
+function View:on_change(fn, ...)
+  expect.no_more("view:on_change", ...)
   if type(fn) ~= "function" then
     error("view:on_change: expected a function, got " .. type(fn), 2)
   end
@@ -431,7 +434,8 @@ end
 --- `hub` and `direct`.
 ---@param spread table the object that `gossip.start` returned
 ---@return table # `spread`
-function View:serve(spread)
+function View:serve(spread, ...)
+  expect.no_more("view:serve", ...)
   spread.neighbours = self.neighbours
   if spread.change then
     self:on_change(function(id, is_up) spread:change(id, is_up) end)

@@ -3,10 +3,11 @@
 -- A message may be nested at most 128 levels deep, and its transport limits its length. A client's
 -- value can fit in its request, but be too deep or too long for the message in which a node wraps
 -- it. A node that accepted such a value could never spread it. And a node that runs out of memory
--- in the middle of a change may keep half of it. So gossip, sets, kafka and transactions check each
--- value before they change any state. Do the same before you keep a value in a table of your own.
+-- in the middle of a change may keep half of it. So the library's objects check each value before
+-- they change any state. You need this module only before you keep a value in a table of your own.
 -- @module hearsay.nesting
 
+local expect = require "hearsay.internal.expect"
 local intake = require "hearsay.internal.intake"
 
 local nesting = {}
@@ -17,7 +18,10 @@ local nesting = {}
 --- handler, these errors become the reply.
 ---@param value any
 ---@param extra? integer additional levels to allow, if the value is itself a wrapper
-function nesting.check(value, extra)
+function nesting.check(value, extra, surplus)
+  if surplus ~= nil then
+    expect.no_more("nesting.check", surplus)
+  end
   if math.type(value) == nil then
     intake.check_size(value, intake.check_depth(value, extra))
   end

@@ -10,6 +10,7 @@
 -- plain test.
 -- @module hearsay.retry
 
+local expect = require "hearsay.internal.expect"
 local take_options = require "hearsay.take_options"
 
 local OPTIONS = {
@@ -42,14 +43,20 @@ Backoff.__hearsay_data = false
 --- The next pause. The n-th is min(cap, first * factor^(n-1)), less a random part, so that nodes
 -- that failed together do not retry together.
 -- @treturn number seconds
-function Backoff:next()
+function Backoff:next(surplus)
+  if surplus ~= nil then
+    expect.no_more("backoff:next", surplus)
+  end
   local pause = self.pause
   self.pause = math.min(self.cap, pause * self.factor)
   return self.random and pause * (1 - self.jitter * self.random()) or pause
 end
 
 --- Starts again from the first pause. Call it after a success.
-function Backoff:reset()
+function Backoff:reset(surplus)
+  if surplus ~= nil then
+    expect.no_more("backoff:reset", surplus)
+  end
   self.pause = math.min(self.first, self.cap)
 end
 
@@ -65,8 +72,14 @@ local retry = {}
 -- @tparam[opt] fun():number options.random returns a number from 0 to 1, such as node.random
 -- @treturn backoff with `:next()` and `:reset()`
 -- @raise on invalid options
-function retry.backoff(options)
+function retry.backoff(options, surplus)
+  if surplus ~= nil then
+    expect.no_more("retry.backoff", surplus)
+  end
   local self = setmetatable(take_options("retry.backoff", OPTIONS, options or {}), Backoff)
+  if self.jitter and self.jitter > 0 and not self.random then
+    error("retry.backoff: jitter needs the option random, such as node.random", 2)
+  end
   self.cap = self.cap or math.max(1, self.first)
   self.jitter = math.min(self.jitter or 0.2, 1)
   self:reset()
@@ -77,10 +90,8 @@ end
 -- retryable, and when the next pause would not end before the deadline.
 --
 -- After a timeout, a request may have had its effect, and only the caller knows whether a second
--- one does harm. So `retryable` has no default:
---
---     retryable = function(err) return err.definite end -- for an add, which must not count twice
---     retryable = function() return true end -- for a read, or another idempotent request
+-- one does harm. So `retryable` has no default. For an add, which must not count twice, return
+-- `err.definite`. For a read, or another idempotent request, return true.
 -- @tparam function fn gets the number of the attempt, from 1; returns anything but nil on success,
 --   or nil and an error
 -- @tparam[opt] table options
@@ -94,7 +105,10 @@ end
 --   unless `attempts` is 1
 -- @return the results of `fn`; or nil, the last error and the number of calls
 -- @raise on invalid options
-function retry.call(fn, options)
+function retry.call(fn, options, surplus)
+  if surplus ~= nil then
+    expect.no_more("retry.call", surplus)
+  end
   options = take_options("retry.call", CALL_OPTIONS, options or {})
   local attempts = options.attempts or options.deadline and math.huge or 5
   if type(fn) ~= "function" then
@@ -141,7 +155,10 @@ end
 --- Whether to make a call now. Report its outcome with `success` or `failure`. An open breaker
 -- allows one trial call after each cooldown.
 -- @treturn boolean
-function Breaker:allow()
+function Breaker:allow(surplus)
+  if surplus ~= nil then
+    expect.no_more("breaker:allow", surplus)
+  end
   if not self.opened_at then
     return true
   elseif not self:is_cool() then
@@ -152,13 +169,19 @@ function Breaker:allow()
 end
 
 --- Reports that a call worked. The breaker closes.
-function Breaker:success()
+function Breaker:success(surplus)
+  if surplus ~= nil then
+    expect.no_more("breaker:success", surplus)
+  end
   self.failed, self.opened_at, self.is_trial = 0, nil, false
 end
 
 --- Reports that a call failed. The breaker opens at its limit, and again when a trial fails. A call
 -- from before it opened does not prolong the cooldown.
-function Breaker:failure()
+function Breaker:failure(surplus)
+  if surplus ~= nil then
+    expect.no_more("breaker:failure", surplus)
+  end
   self.failed = self.failed + 1
   if self.is_trial or not self.opened_at and self.failed >= self.failures then
     self.opened_at, self.is_trial = self.now(), false
@@ -168,7 +191,10 @@ end
 --- The state of the breaker.
 -- @treturn string "closed": it allows all calls; "open": none; "half-open": a trial is allowed or
 --   under way
-function Breaker:state()
+function Breaker:state(surplus)
+  if surplus ~= nil then
+    expect.no_more("breaker:state", surplus)
+  end
   if not self.opened_at then
     return "closed"
   end
@@ -182,7 +208,8 @@ end
 -- @tparam fun():number options.now a clock in seconds, such as node.now
 -- @treturn breaker
 -- @raise on invalid options
-function retry.breaker(options)
+function retry.breaker(options, ...)
+  expect.no_more("retry.breaker", ...)
   local self = setmetatable(take_options("retry.breaker", BREAKER_OPTIONS, options or {}), Breaker)
   self:success()
   return self

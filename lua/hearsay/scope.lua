@@ -8,6 +8,8 @@
 -- and blocks them forever. If the flag is really a lock, use hearsay.tasks.
 -- @module hearsay.scope
 
+local expect = require "hearsay.internal.expect"
+
 local Guard = { __close = function(self) self.fn() end }
 
 local scope = {}
@@ -15,9 +17,12 @@ local scope = {}
 --- Returns a guard to store in a `<close>` variable.
 ---@param fn function the function to call when the variable goes out of scope
 ---@return table guard
-function scope.on_exit(fn)
+function scope.on_exit(fn, surplus)
+  if surplus ~= nil then
+    expect.no_more("scope.on_exit", surplus)
+  end
   if type(fn) ~= "function" then
-    require("hearsay.internal.expect").that("scope.on_exit", false, "a function", fn)
+    expect.that("scope.on_exit", false, "a function", fn)
   end
   return setmetatable({ fn = fn }, Guard)
 end

@@ -441,7 +441,8 @@ end
 --- Starts the detector. Call once, in the script's main part. `detector.sent` counts its messages.
 ---@param options? hearsay.swim.start.options
 ---@return hearsay.swim.Detector
-function swim.start(options)
+function swim.start(options, ...)
+  expect.no_more("swim.start", ...)
   expect.main_part("swim.start")
   local taken = take_options("swim.start", OPTIONS, options or {})
   if taken.timeout >= taken.period then
@@ -482,7 +483,10 @@ end
 --- Returns the state of a node, as far as this node knows.
 ---@param id string
 ---@return string # "alive", "suspect", "dead" or "left"
-function Detector:state(id)
+function Detector:state(id, surplus)
+  if surplus ~= nil then
+    expect.no_more("detector:state", surplus)
+  end
   expect.that("detector:state", type(id) == "string", "a node's id", id)
   return self.known[id] and self.known[id].state or "alive"
 end
@@ -490,7 +494,8 @@ end
 --- Returns the ids of the nodes that are in a given state, sorted.
 ---@param state string "alive", "suspect", "dead" or "left"
 ---@return string[]
-function Detector:all(state)
+function Detector:all(state, ...)
+  expect.no_more("detector:all", ...)
   expect.that("detector:all", RANK[state] ~= nil, '"alive", "suspect", "dead" or "left"', state)
   local ids = json.array()
   for _, id in ipairs(state == "alive" and cluster.ids or sorted.keys(self.known)) do
@@ -504,7 +509,8 @@ end
 
 --- Registers a function that is called when the state of a node has changed.
 ---@param fn fun(id: string, state: string) the listener, which must not wait. Its errors are logged
-function Detector:on_change(fn)
+function Detector:on_change(fn, ...)
+  expect.no_more("detector:on_change", ...)
   if type(fn) ~= "function" then
     error("detector:on_change: expected a function, got " .. type(fn), 2)
   end
@@ -514,7 +520,10 @@ end
 --- Sets the metadata of this node. The other nodes learn it within a few periods. It is not stored
 --- on disk, so set it at each start.
 ---@param metadata any a value of up to 256 bytes of JSON, or nil
-function Detector:set_metadata(metadata)
+function Detector:set_metadata(metadata, surplus)
+  if surplus ~= nil then
+    expect.no_more("detector:set_metadata", surplus)
+  end
   expect.object(self, "set_metadata")
   local text = metadata ~= nil and json.encode(metadata, true) or nil
   if text and #text > MAX_METADATA then
@@ -531,7 +540,10 @@ end
 --- Returns the latest known metadata of a node, even if that node is dead or has left.
 ---@param id string
 ---@return any # a copy of the metadata, or nil if none is known
-function Detector:metadata(id)
+function Detector:metadata(id, surplus)
+  if surplus ~= nil then
+    expect.no_more("detector:metadata", surplus)
+  end
   expect.that("detector:metadata", type(id) == "string", "a node's id", id)
   local text = news_of(self, id).metadata
   return text and (json.decode(text))
@@ -539,7 +551,8 @@ end
 
 --- Registers a function that is called when the metadata of a node has changed.
 ---@param fn fun(id: string, metadata: any) the listener, which must not wait. Its errors are logged
-function Detector:on_metadata(fn)
+function Detector:on_metadata(fn, ...)
+  expect.no_more("detector:on_metadata", ...)
   expect.object(self, "on_metadata")
   if type(fn) ~= "function" then
     error("detector:on_metadata: expected a function, got " .. type(fn), 2)
@@ -553,7 +566,8 @@ end
 ---@param timeout? number (default 5) seconds to wait for the confirmations
 ---@return true? ok true if at least one node confirmed, or if all others are dead or have left
 ---@return any err a `timeout` error. The node has still left, and says so to nodes that ping it
-function Detector:leave(timeout)
+function Detector:leave(timeout, ...)
+  expect.no_more("detector:leave", ...)
   if type(timeout or 0) ~= "number" or not node.id then
     error("detector:leave: expected seconds or nothing, and a call after init", 2)
   elseif not has_left then

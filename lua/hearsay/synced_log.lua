@@ -17,6 +17,7 @@
 -- @module hearsay.synced_log
 
 local brief = require "hearsay.brief"
+local expect = require "hearsay.internal.expect"
 local intake = require "hearsay.internal.intake"
 local kafka = require "hearsay.kafka"
 local log = require "hearsay.log"
@@ -47,7 +48,8 @@ Logs.__index = Logs
 ---@param options? { file: string?, keep: number? } without `file` the logs are in memory. With
 ---   `keep`, a commit drops all but the last `keep` committed entries of its key
 ---@return hearsay.synced_log.Logs
-function synced_log.new(options)
+function synced_log.new(options, ...)
+  expect.no_more("synced_log.new", ...)
   local given = take_options("synced_log.new", OPTIONS, options or {})
   local self = setmetatable({ logs = given.file and UNOPENED or log.new(), keep = given.keep,
     ends = {}, commits = {}, made_at = misuse.caller() }, Logs)
@@ -73,12 +75,17 @@ end
 ---@param key string
 ---@param value any any JSON value
 ---@return integer # the offset of the new entry; offsets start at 0
-function Logs:append(key, value)
+function Logs:append(key, value, surplus)
+  if surplus ~= nil then
+    expect.no_more("logs:append", surplus)
+  end
   if type(key) ~= "string" then
     refuse(self, "append", "a string as the key", key)
   elseif value == nil then
     refuse(self, "append", "a value", value)
   end
+  expect.encodable("logs:append", "a key", key)
+  intake.check_entry(value)
   intake.check_memory()
   local logs, ends = self.logs, self.ends
   ends[key] = ends[key] or (logs:last(key) or -1) + 1
@@ -102,7 +109,10 @@ end
 --- disk fails.
 ---@param key string
 ---@param offset integer from 0
-function Logs:commit(key, offset)
+function Logs:commit(key, offset, surplus)
+  if surplus ~= nil then
+    expect.no_more("logs:commit", surplus)
+  end
   if type(key) ~= "string" then
     refuse(self, "commit", "a string as the key", key)
   elseif (math.tointeger(tonumber(offset)) or -1) < 0 then
@@ -118,7 +128,10 @@ end
 --- Returns the committed offset of a key, ignoring commits that are not yet on disk.
 ---@param key string
 ---@return integer? # nil if there is none
-function Logs:committed(key)
+function Logs:committed(key, surplus)
+  if surplus ~= nil then
+    expect.no_more("logs:committed", surplus)
+  end
   if type(key) ~= "string" then
     refuse(self, "committed", "a string as the key", key)
   end
@@ -138,7 +151,10 @@ end
 ---@return integer # the number of entries returned
 ---@return integer # the offset to read from next
 ---@return integer # the bytes of the entries as JSON
-function Logs:read(key, from, max, below, max_bytes)
+function Logs:read(key, from, max, below, max_bytes, surplus)
+  if surplus ~= nil then
+    expect.no_more("logs:read", surplus)
+  end
   if type(key) ~= "string" then
     refuse(self, "read", "a string as the key", key)
   end

@@ -54,7 +54,8 @@ local testing = { Nodes = Nodes }
 --- The ids of n nodes: n0, n1, ..
 -- @tparam integer n
 -- @treturn {string,...}
-function testing.ids(n)
+function testing.ids(n, ...)
+  expect.no_more("testing.ids", ...)
   local ids = {}
   for i = 1, n do
     ids[i] = "n" .. i - 1
@@ -187,7 +188,8 @@ end
 -- @treturn[1] table the cluster, see sim.run.cluster
 -- @treturn[2] nil
 -- @treturn[2] string why the script does not load
-function testing.load(script, options)
+function testing.load(script, options, ...)
+  expect.no_more("testing.load", ...)
   check_options("testing.load", options)
   local path = script
   if not script:find("^[^\n]+%.lua$") then
@@ -272,7 +274,8 @@ end
 --   test that expects such errors
 -- @treturn nodes `ids`, and the methods below. `services` has the `state` of each declared service,
 --   and the messages that it has `received`, under the service's name
-function testing.start(script, options)
+function testing.start(script, options, ...)
+  expect.no_more("testing.start", ...)
   options = options or {}
   check_options("testing.start", options)
   warn_of_unread(script, options)
@@ -323,13 +326,15 @@ end
 
 --- Seconds since the start.
 -- @treturn number
-function Nodes:now()
+function Nodes:now(...)
+  expect.no_more("nodes:now", ...)
   return (self.world:now_us() - self.start_us) / 1e6
 end
 
 --- Lets time pass.
 -- @tparam number seconds
-function Nodes:run(seconds)
+function Nodes:run(seconds, ...)
+  expect.no_more("nodes:run", ...)
   expect.that("nodes:run", tonumber(seconds), "the seconds to run", seconds)
   assert(self.world:run(seconds))
   check(self)
@@ -342,7 +347,8 @@ end
 -- @treturn[1] table the reply's body
 -- @treturn[2] nil
 -- @treturn[2] err
-function Nodes:ask(id, body, timeout)
+function Nodes:ask(id, body, timeout, ...)
+  expect.no_more("nodes:ask", ...)
   if type(body) ~= "table" then
     error("nodes:ask: expected a node's id, and then a body such as { type = \"read\" }", 2)
   end
@@ -370,7 +376,8 @@ end
 -- @tparam {string,...} ids
 -- @tparam fun(id:string):table body_for returns the body for a node
 -- @treturn table id to reply, for the nodes that replied at once
-function Nodes:ask_now(ids, body_for)
+function Nodes:ask_now(ids, body_for, ...)
+  expect.no_more("nodes:ask_now", ...)
   local replies = {}
   for _, id in ipairs(ids_of("nodes:ask_now", ids)) do
     local client = self.askers[id] or self.cluster:client()
@@ -386,7 +393,8 @@ end
 --- Sends a node a message, and ignores any reply.
 -- @tparam string id
 -- @tparam table body
-function Nodes:tell(id, body)
+function Nodes:tell(id, body, ...)
+  expect.no_more("nodes:tell", ...)
   check_ids(self, "nodes:tell", { id or false })
   if not self.stranger then
     self.stranger = "c-stranger"
@@ -399,7 +407,7 @@ end
 -- @tparam string|{string,...} left a node's id, or several
 -- @tparam string|{string,...} right the same
 function Nodes:cut(left, right, ...)
-  expect.no_more("nodes:cut", "two sides", ...)
+  expect.no_more("nodes:cut", ...)
   self:cut_one_way(left, right)
   self:cut_one_way(right, left)
 end
@@ -408,7 +416,7 @@ end
 -- @tparam string|{string,...} senders a node's id, or several
 -- @tparam string|{string,...} receivers the same: they no longer get messages from the senders
 function Nodes:cut_one_way(senders, receivers, ...)
-  expect.no_more("nodes:cut_one_way", "two sides", ...)
+  expect.no_more("nodes:cut_one_way", ...)
   senders, receivers = ids_of("nodes:cut", senders), ids_of("nodes:cut", receivers)
   if senders[1] and receivers[1] then
     check_ids(self, "nodes:cut", senders)
@@ -446,7 +454,7 @@ function Nodes:heal(...)
 end
 
 local function catch(self, where, which, src, dest, message_type, ...)
-  expect.no_more(where, "a sender, a receiver and one type", ...)
+  expect.no_more(where, ...)
   check_ids(self, where, { src or false, dest or false })
   local number = self.world:hold(src, dest, which, message_type)
   self.holds[number] = ("%s from %s to %s"):format(message_type or "message", src, dest)
@@ -487,14 +495,16 @@ end
 -- @tparam[opt] string message_type as for `drop`
 -- @treturn integer the hold
 function Nodes:hold_copy(src, dest, message_type, ...)
+  local hold = catch(self, "nodes:hold_copy", "copy", src, dest, message_type, ...)
   self.is_excused["second reply"] = true -- the copy may be that of a forwarded request
-  return catch(self, "nodes:hold_copy", "copy", src, dest, message_type, ...)
+  return hold
 end
 
 --- Ends a hold, and delivers its messages at once.
 -- @tparam integer hold
 -- @raise if it has caught no message, since the test then misses the case that it was written for
-function Nodes:release(hold)
+function Nodes:release(hold, ...)
+  expect.no_more("nodes:release", ...)
   local wanted = self.holds[hold] or error("this is no hold, or it was released before", 2)
   self.holds[hold] = nil
   if not self.world:release(hold) then
@@ -562,7 +572,8 @@ end
 --   bound. An error or a failed assertion in it ends the wait
 -- @treturn number seconds until it held
 -- @raise when it does not hold within the bound
-function Nodes:eventually(bound, holds)
+function Nodes:eventually(bound, holds, ...)
+  expect.no_more("nodes:eventually", ...)
   if type(holds) ~= "function" and type(holds) ~= "table" then
     error("nodes:eventually takes the seconds to wait, and then a function", 2)
   end
@@ -592,7 +603,8 @@ end
 --- The names of the files on a node's disk, sorted.
 -- @tparam string id
 -- @treturn table array
-function Nodes:files(id)
+function Nodes:files(id, ...)
+  expect.no_more("nodes:files", ...)
   local names = self.world:files(node_id(self, "nodes:files", id))
   table.sort(names)
   return names
@@ -603,7 +615,8 @@ end
 -- @tparam string name as `files` lists it
 -- @tparam[opt] string|boolean bytes the new bytes, or false to remove the file
 -- @treturn ?string the bytes before the change; nil when there is no such file
-function Nodes:file(id, name, bytes)
+function Nodes:file(id, name, bytes, ...)
+  expect.no_more("nodes:file", ...)
   return self.world:file(node_id(self, "nodes:file", id), name, bytes)
 end
 
@@ -652,14 +665,16 @@ end
 --- The diagnostics of a node: its log, prints and errors.
 -- @tparam string id
 -- @treturn string
-function Nodes:log(id)
+function Nodes:log(id, ...)
+  expect.no_more("nodes:log", ...)
   return self.world:log(node_id(self, "nodes:log", id))
 end
 
 --- What a node waits for, holds and has counted, as `./node` says it at SIGUSR1, and its variables.
 -- @tparam string id
 -- @treturn string lines for a person
-function Nodes:describe(id)
+function Nodes:describe(id, ...)
+  expect.no_more("nodes:describe", ...)
   return self.world:describe(node_id(self, "nodes:describe", id)) or id .. " does not run\n"
 end
 

@@ -76,14 +76,16 @@ end
 --- Each node is linked to the one before and the one after it.
 -- @tparam {string,...} ids node ids
 -- @treturn table id to list of neighbour ids
-function topology.line(ids)
+function topology.line(ids, ...)
+  expect.no_more("topology.line", ...)
   return topology.tree(ids, 1)
 end
 
 --- A line whose ends are linked.
 -- @tparam {string,...} ids node ids
 -- @treturn table id to list of neighbour ids
-function topology.ring(ids)
+function topology.ring(ids, ...)
+  expect.no_more("topology.ring", ...)
   return build(ids, function(link)
     for i = 1, #ids do
       link(i, i % #ids + 1)
@@ -94,7 +96,8 @@ end
 --- A square, like Maelstrom's: ceil(sqrt(n)) nodes a row, and the rows are filled in order.
 -- @tparam {string,...} ids node ids
 -- @treturn table id to list of neighbour ids
-function topology.grid(ids)
+function topology.grid(ids, ...)
+  expect.no_more("topology.grid", ...)
   local side = math.ceil(math.sqrt(#ids))
   return build(ids, function(link)
     for i = 2, #ids do
@@ -112,7 +115,8 @@ end
 -- @tparam {string,...} ids node ids
 -- @tparam[opt=2] integer k max children of a node
 -- @treturn table id to list of neighbour ids
-function topology.tree(ids, k)
+function topology.tree(ids, k, ...)
+  expect.no_more("topology.tree", ...)
   k = check_integer("tree", "the number of children", k or 2, 1)
   return build(ids, function(link)
     for i = 2, #ids do
@@ -126,7 +130,8 @@ end
 -- @tparam[opt] string hub its id; default: the first
 -- @treturn table id to list of neighbour ids
 -- @raise if the hub is not one of the ids
-function topology.star(ids, hub)
+function topology.star(ids, hub, ...)
+  expect.no_more("topology.star", ...)
   local center = hub == nil and 1
   for i, id in ipairs(ids) do
     if id == hub then
@@ -146,7 +151,8 @@ end
 --- All nodes are linked to all others.
 -- @tparam {string,...} ids node ids
 -- @treturn table id to list of neighbour ids
-function topology.total(ids)
+function topology.total(ids, ...)
+  expect.no_more("topology.total", ...)
   return build(ids, function(link)
     for i = 1, #ids do
       for j = 1, i do
@@ -162,7 +168,8 @@ end
 -- always leads to a node that exists.
 -- @tparam {string,...} ids node ids
 -- @treturn table id to list of neighbour ids
-function topology.hypercube(ids)
+function topology.hypercube(ids, ...)
+  expect.no_more("topology.hypercube", ...)
   return build(ids, function(link)
     for i = 1, #ids - 1 do
       for bit = 0, 62 do
@@ -185,7 +192,8 @@ end
 -- @tparam fun():number random returns a float in [0, 1); the same numbers give the same graph
 -- @treturn table id to list of neighbour ids
 -- @raise if there is no such graph
-function topology.random_regular(ids, degree, random)
+function topology.random_regular(ids, degree, random, ...)
+  expect.no_more("topology.random_regular", ...)
   local n = #ids
   degree = check_integer("random_regular", "the degree", degree, math.max(0, math.min(2, n - 1)))
   if type(random) ~= "function" and not (getmetatable(random) or {}).__call then
@@ -209,7 +217,7 @@ local builders = {
   star = topology.star, total = topology.total, hypercube = topology.hypercube,
 }
 for k = 2, 4 do
-  builders["tree" .. k] = function(ids) return topology.tree(ids, k) end
+  builders["tree" .. k] = function(ids, ...) return topology.tree(ids, k, ...) end
 end
 
 local function of_family(family, parameters, ids, seed)
@@ -243,6 +251,7 @@ function topology.build(name, ids, ...)
   if not builder then
     local family, parameters, hint = require("hearsay.topology.names").read(tostring(name))
     if parameters then
+      expect.no_more("topology.build", select(2, ...))
       return of_family(family, parameters, ids, check_integer("build", "the seed", ... or 1, 0))
     elseif family then
       error(("topology.build: %s: %s"):format(name, hint), 2)
@@ -262,7 +271,10 @@ end
 -- @tparam table message the message, its body, or the topology in it
 -- @tparam string id a node id
 -- @treturn {string,...} neighbour ids; empty if the message names none
-function topology.neighbours(message, id)
+function topology.neighbours(message, id, surplus)
+  if surplus ~= nil then
+    expect.no_more("topology.neighbours", surplus)
+  end
   return given_neighbours(message, id)
 end
 
@@ -270,7 +282,10 @@ end
 -- @tparam table message
 -- @tparam string id
 -- @treturn {string,...}
-function topology.neighbors(message, id)
+function topology.neighbors(message, id, surplus)
+  if surplus ~= nil then
+    expect.no_more("topology.neighbors", surplus)
+  end
   return given_neighbours(message, id)
 end
 
@@ -279,7 +294,8 @@ end
 -- @tparam string from a node id
 -- @treturn table id to hops, without the nodes that cannot be reached
 -- @raise if the graph has no such node
-function topology.path_lengths(graph, from)
+function topology.path_lengths(graph, from, ...)
+  expect.no_more("topology.path_lengths", ...)
   if not graph[from] then
     error("topology.path_lengths: no such node: " .. tostring(from), 2)
   end
@@ -299,7 +315,8 @@ end
 --- The max hops between two nodes, which a flooded value needs at worst. O(nodes x edges).
 -- @tparam table graph a topology
 -- @treturn number hops; math.huge if a node cannot reach another
-function topology.diameter(graph)
+function topology.diameter(graph, ...)
+  expect.no_more("topology.diameter", ...)
   local longest = 0
   for from in pairs(graph) do
     local hops = topology.path_lengths(graph, from)
@@ -313,7 +330,8 @@ end
 --- The max number of neighbours that a node has.
 -- @tparam table graph a topology
 -- @treturn integer
-function topology.degree(graph)
+function topology.degree(graph, ...)
+  expect.no_more("topology.degree", ...)
   local degree = 0
   for _, neighbours in pairs(graph) do
     expect.that("topology.degree", expect.is_list(neighbours), "lists of ids", neighbours)
@@ -325,7 +343,8 @@ end
 --- The number of edges.
 -- @tparam table graph a symmetric topology
 -- @treturn integer
-function topology.edges(graph)
+function topology.edges(graph, ...)
+  expect.no_more("topology.edges", ...)
   local ends = 0
   for _, neighbours in pairs(graph) do
     expect.that("topology.edges", expect.is_list(neighbours), "lists of ids", neighbours)

@@ -12,6 +12,7 @@
 
 local brief = require "hearsay.brief"
 local errors = require "hearsay.errors"
+local expect = require "hearsay.internal.expect"
 local node = require "hearsay"
 
 local tso = {}
@@ -24,7 +25,10 @@ local tso = {}
 -- @treturn[1] integer
 -- @treturn[2] nil
 -- @treturn[2] err
-function tso.next(timeout)
+function tso.next(timeout, surplus)
+  if surplus ~= nil then
+    expect.no_more("tso.next", surplus)
+  end
   local reply, err = node.rpc("lin-tso", { type = "ts" }, timeout)
   if not reply then
     return nil, err

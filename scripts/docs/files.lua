@@ -158,6 +158,16 @@ local function for_reference(groups)
   end)
 end
 
+--- The modules as the reference shows them, in its order.
+-- @treturn {table,...}
+function files.reference()
+  local shown = {}
+  for _, group in ipairs(for_reference((files.modules()))) do
+    lists.append(shown, group.modules)
+  end
+  return shown
+end
+
 -- Help texts and doc comments show the commands of a clone. The manual is for the one executable.
 local function as_installed(text)
   local words = { sim = "hearsay", node = "hearsay node", live = "hearsay live" }

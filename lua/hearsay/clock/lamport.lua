@@ -38,13 +38,16 @@ end
 --- Makes a clock at 0.
 -- @treturn lamport
 function lamport.new(...)
-  expect.nothing("lamport.new", lamport, ...)
+  expect.nothing("lamport.new", ...)
   return setmetatable({ time = 0 }, Lamport)
 end
 
 --- Counts an event of this node, such as sending a message.
 -- @treturn integer its time, from 1
-function Lamport:tick()
+function Lamport:tick(surplus)
+  if surplus ~= nil then
+    expect.no_more("lamport:tick", surplus)
+  end
   self.time = self.time + 1
   return self.time
 end
@@ -52,7 +55,10 @@ end
 --- Counts an event of this node, and returns its stamp.
 -- @tparam[opt] string id by default this clock's own name, which is new at each start of the node
 -- @treturn table the array [time, id]
-function Lamport:stamp(id)
+function Lamport:stamp(id, surplus)
+  if surplus ~= nil then
+    expect.no_more("lamport:stamp", surplus)
+  end
   if id == nil and replica.is_in_node() then
     id = names.reserved(self)
   end
@@ -70,7 +76,10 @@ end
 -- @treturn[1] integer the time of the receipt
 -- @treturn[2] nil
 -- @treturn[2] err malformed_request; the clock is unchanged
-function Lamport:receive(stamp)
+function Lamport:receive(stamp, surplus)
+  if surplus ~= nil then
+    expect.no_more("lamport:receive", surplus)
+  end
   local time = stamp
   if type(stamp) == "table" then
     local ok, err = lamport.check(stamp)
@@ -89,7 +98,10 @@ end
 --- Whether something is a stamp.
 -- @param stamp
 -- @treturn boolean
-function lamport.is_stamp(stamp)
+function lamport.is_stamp(stamp, surplus)
+  if surplus ~= nil then
+    expect.no_more("lamport.is_stamp", surplus)
+  end
   return type(stamp) == "table" and is_time(stamp[1]) and type(stamp[2]) == "string"
     and stamp[3] == nil
 end
@@ -99,7 +111,10 @@ end
 -- @treturn[1] table the stamp
 -- @treturn[2] nil
 -- @treturn[2] err malformed_request
-function lamport.check(stamp)
+function lamport.check(stamp, surplus)
+  if surplus ~= nil then
+    expect.no_more("lamport.check", surplus)
+  end
   if not lamport.is_stamp(stamp) then
     return malformed("lamport", "a stamp, [a time from 0 below 2^62, a node's id]", stamp)
   end
@@ -110,7 +125,10 @@ end
 -- @tparam table a a stamp
 -- @tparam table b a stamp
 -- @treturn integer -1 if a is before b, 1 if it is after b, 0 if they are equal
-function lamport.compare(a, b)
+function lamport.compare(a, b, surplus)
+  if surplus ~= nil then
+    expect.no_more("lamport.compare", surplus)
+  end
   expect.that("lamport.compare", type(a) == "table" and a[1], "a stamp", a)
   expect.that("lamport.compare", type(b) == "table" and b[1], "a stamp", b)
   for i = 1, 2 do

@@ -42,7 +42,7 @@ local checked_id
 ---@param ... nil no arguments are allowed; pass an initial state to `merge`
 ---@return hearsay.clock.version_vector.Vector
 function version_vector.new(...)
-  expect.nothing("version_vector.new", version_vector, ...)
+  expect.nothing("version_vector.new", ...)
   return setmetatable({ counts = {} }, Vector)
 end
 
@@ -65,7 +65,10 @@ end
 ---@param what? string (default "version vector") what the error message calls the value
 ---@return table? # the state
 ---@return hearsay.errors.err? # malformed_request
-function version_vector.check(state, what)
+function version_vector.check(state, what, surplus)
+  if surplus ~= nil then
+    expect.no_more("version_vector.check", surplus)
+  end
   if not is_state(state) then
     return malformed(what or "version vector", "an object of replica ids to integers from 0", state)
   end
@@ -75,7 +78,10 @@ end
 --- Returns the count of a replica.
 ---@param id string
 ---@return integer
-function Vector:get(id)
+function Vector:get(id, surplus)
+  if surplus ~= nil then
+    expect.no_more("vector:get", surplus)
+  end
   expect.that("vector:get", type(id) == "string", "a replica's id, a string", id)
   return self.counts[id] or 0
 end
@@ -93,7 +99,10 @@ end
 ---@param by? integer (default 1) the amount to add, which must not be negative
 ---@return integer? # the new count; nil on an error, which changes nothing
 ---@return hearsay.errors.err? # abort if the count would not fit 64 bits
-function Vector:advance(id, by)
+function Vector:advance(id, by, surplus)
+  if surplus ~= nil then
+    expect.no_more("vector:advance", surplus)
+  end
   if id == nil and replica.is_in_node() then
     id = names.for_change(self, count_of, self.counts)
   elseif not by and id ~= checked_id then
@@ -120,7 +129,10 @@ end
 ---@param state table
 ---@return boolean? # whether any count has grown; nil on an error, which changes nothing
 ---@return hearsay.errors.err? # malformed_request
-function Vector:merge(state)
+function Vector:merge(state, surplus)
+  if surplus ~= nil then
+    expect.no_more("vector:merge", surplus)
+  end
   local ok, err = version_vector.check(state)
   if not ok then
     expect.object(self, "merge")
@@ -151,7 +163,10 @@ end
 ---@param state table the state of the other vector
 ---@return string? # "before", "after", "equal" or "concurrent"
 ---@return hearsay.errors.err? # malformed_request
-function Vector:compare(state)
+function Vector:compare(state, surplus)
+  if surplus ~= nil then
+    expect.no_more("vector:compare", surplus)
+  end
   local ok, err = version_vector.check(state)
   if not ok then
     expect.object(self, "compare")
@@ -166,7 +181,10 @@ end
 
 --- Returns the counts above 0, in no fixed order.
 ---@return integer[]
-function Vector:values()
+function Vector:values(surplus)
+  if surplus ~= nil then
+    expect.no_more("vector:values", surplus)
+  end
   local list = {}
   for _, count in pairs(self.counts) do
     list[#list + 1] = count
@@ -176,7 +194,10 @@ end
 
 --- Returns a copy of the counts above 0, for a message's body.
 ---@return table<string, integer>
-function Vector:state()
+function Vector:state(surplus)
+  if surplus ~= nil then
+    expect.no_more("vector:state", surplus)
+  end
   local state = {}
   for id, count in pairs(self.counts) do
     state[id] = count

@@ -6,9 +6,6 @@
 --
 -- Each replica has a count of its own, which no other replica changes. So the greater of two counts
 -- of a replica is the later one, and nothing is counted twice. The value is the sum.
---
--- A restarted node has forgotten its count and begins at 0, and the others would ignore the smaller
--- number. So node.id is no safe name for a replica, unless the script stores the counter.
 -- @module hearsay.crdt.g_counter
 
 local changes = require "hearsay.crdt.changes"
@@ -26,15 +23,13 @@ local g_counter = {}
 
 local CHANGES <const> = "hearsay.changes" -- the field of on_change; plain names are the script's
 
-local checked_id -- the last name that was checked, so that further calls with it cost nothing
-
 -- The value of each counter, if it is known, so that `add` need not sum all replicas.
 local sums = setmetatable({}, { __mode = "k" })
 
 --- Makes a counter at 0.
 -- @treturn g_counter
 function g_counter.new(...)
-  expect.nothing("g_counter.new", g_counter, ...)
+  expect.nothing("g_counter.new", ...)
   return setmetatable({ vector = version_vector.new() }, GCounter)
 end
 
@@ -43,18 +38,11 @@ local function count_of(self, id)
 end
 
 local function add(self, id, delta)
-  if math.type(delta) ~= "integer" or delta < 0 then
-    expect.object(self, "add")
-    return malformed("add", "a delta from 0", delta)
-  end
   local value, err = self:value()
   if not value then
     return nil, err
   elseif value > math.maxinteger - delta then
     return nil, errors.new("abort", ("%d and %d do not fit 64 bits"):format(value, delta))
-  end
-  if type(id) ~= "string" then
-    error("add: expected a replica's id, a string, got " .. type(id), 2)
   end
   local counts = self.vector.counts -- vector:advance would repeat the checks
   local count = (counts[id] or 0) + delta
@@ -69,23 +57,21 @@ local function add(self, id, delta)
   return { [id] = count }
 end
 
-GCounter["hearsay.add"] = add -- for pn_counter, which checks the name itself
+GCounter["hearsay.add"] = add -- for pn_counter, which checks the arguments itself
 
 --- Counts up.
--- @param ... the delta, an integer from 0. The name of a replica may come first
+-- @param ... the delta, an integer from 0. The name of a replica may come first; see
+--   hearsay.crdt
 -- @treturn[1] table a state with only this replica, which is all that others need to merge
 -- @treturn[2] nil
--- @treturn[2] err malformed_request for any other delta; abort if the sum would not fit 64 bits.
---   Nothing is changed
+-- @treturn[2] err abort if the sum would not fit 64 bits. Nothing is changed
+-- @raise error 12 (malformed-request) for any other delta. In a handler, that becomes the reply
 function GCounter:add(...)
-  local id, delta = ...
-  if delta == nil and replica.is_name_omitted(self, select("#", ...)) then
-    id, delta = names.for_change(self, count_of, self.vector.counts), id
-  elseif id ~= checked_id then
-    checked_id = id
-    replica.check_name("g_counter.add", id,
-      "only a delta, since counts under node.id can be lost after a restart")
+  local id, delta = replica.name_and_delta("g_counter.add", self, ...)
+  if delta < 0 then
+    error(select(2, malformed("add", "a delta from 0", delta)), 0)
   end
+  id = id or names.for_change(self, count_of, self.vector.counts)
   replica.note_change(self)
   return add(self, id, delta)
 end
@@ -95,7 +81,10 @@ end
 -- @treturn[2] nil
 -- @treturn[2] err abort if the sum does not fit 64 bits. Replicas that could not hear of each other
 --   may have accepted too much
-function GCounter:value()
+function GCounter:value(surplus)
+  if surplus ~= nil then
+    expect.no_more("g_counter:value", surplus)
+  end
   local sum = sums[self]
   if sum then
     return sum
@@ -113,14 +102,20 @@ end
 
 --- Returns the counts of all replicas.
 -- @treturn table replica to count
-function GCounter:state()
+function GCounter:state(surplus)
+  if surplus ~= nil then
+    expect.no_more("g_counter:state", surplus)
+  end
   return self.vector:state()
 end
 
 --- Whether something is the state of a counter.
 -- @param state
 -- @treturn boolean
-function g_counter.is_state(state)
+function g_counter.is_state(state, surplus)
+  if surplus ~= nil then
+    expect.no_more("g_counter.is_state", surplus)
+  end
   return version_vector.check(state) ~= nil
 end
 
@@ -129,7 +124,10 @@ end
 -- @treturn[1] boolean whether anything was new
 -- @treturn[2] nil
 -- @treturn[2] err malformed_request; nothing is changed
-function GCounter:merge(state)
+function GCounter:merge(state, surplus)
+  if surplus ~= nil then
+    expect.no_more("g_counter:merge", surplus)
+  end
   replica.note_change(self)
   local ok, err = version_vector.check(state, "g_counter")
   if not ok then
@@ -147,7 +145,8 @@ end
 
 --- Calls a function after each change of the value. hearsay.crdt says how callbacks run.
 -- @tparam fun(value:integer,old:integer) fn
-function GCounter:on_change(fn)
+function GCounter:on_change(fn, ...)
+  expect.no_more("g_counter:on_change", ...)
   self[CHANGES] = changes.listen(self[CHANGES], fn, changes.new_and_old)
 end
 

@@ -39,7 +39,7 @@ local lww_register = {}
 ---@param ... nil no arguments are allowed; pass an initial state to `merge`
 ---@return hearsay.crdt.lww_register.Register
 function lww_register.new(...)
-  expect.nothing("lww_register.new", lww_register, ...)
+  expect.nothing("lww_register.new", ...)
   return setmetatable({}, Register)
 end
 
@@ -71,17 +71,12 @@ function Register:take(value, stamp)
 end
 
 --- Writes a copy of a value, which replaces every value that this replica has seen.
----@param ... any the value: any JSON value, including json.null. It may be preceded by the name of
----  the writing replica
+---@param ... any the value: any JSON value, including json.null. Before init and in plain Lua,
+---  the name of the writing replica comes first
 function Register:set(...)
-  local id, value = ...
-  if value == nil and replica.is_name_omitted(self, select("#", ...)) then
-    id, value = names.reserved(self), id
-  end
-  if type(id) ~= "string" or value == nil then
-    error("lww_register.set: expected a replica's id, a string, and a value. After init, a node "
-      .. "may leave out the id", 2)
-  end
+  local id, value = replica.name_and_value("lww_register.set", "a value", self, select("#", ...),
+    ...)
+  id = id or names.reserved(self)
   intake.check_depth(value)
   intake.check_memory()
   replica.note_change(self)
@@ -91,13 +86,19 @@ end
 
 --- Returns a copy of the value.
 ---@return any # nil if there is none
-function Register:value()
+function Register:value(surplus)
+  if surplus ~= nil then
+    expect.no_more("register:value", surplus)
+  end
   return self.content and decode(self.content)
 end
 
 --- Returns the value with its stamp.
 ---@return table # `{value, stamp}`; empty if there is no value
-function Register:state()
+function Register:state(surplus)
+  if surplus ~= nil then
+    expect.no_more("register:state", surplus)
+  end
   if not self.stamp then
     return {}
   end
@@ -108,7 +109,10 @@ end
 ---@param state table
 ---@return boolean? # whether the value was adopted; nil on an error, which changes nothing
 ---@return hearsay.errors.err? # malformed_request
-function Register:merge(state)
+function Register:merge(state, surplus)
+  if surplus ~= nil then
+    expect.no_more("register:merge", surplus)
+  end
   replica.note_change(self)
   if type(state) ~= "table" or json.is_array(state)
     or (state.value == nil) ~= (state.stamp == nil) then
@@ -126,7 +130,8 @@ end
 
 --- Calls a function after each change of the value. hearsay.crdt says how callbacks run.
 ---@param fn fun(value: any, old: any)
-function Register:on_change(fn)
+function Register:on_change(fn, ...)
+  expect.no_more("register:on_change", ...)
   self["hearsay.changes"] = changes.listen(self["hearsay.changes"], fn, function(_, new, old)
     return decode(new), old and decode(old)
   end)

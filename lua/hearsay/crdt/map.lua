@@ -7,18 +7,22 @@
 --
 --     shop:on_change(function(key, value) print(key, value) end)
 --
---     node.on_init(function()
+--     node.on("open", function()
 --       shop:put("motd", { text = "Hello" })
 --       shop:increment("visits")
 --       shop:add("tills", node.id, { ttl = 5 })  -- gone after 5 s, unless it is added again
---       shop:get("visits")                       -- 1
---       shop:remove("motd")
+--       shop:remove("closed")
+--       return { type = "open_ok", theme = shop:get("theme") or "light" }
 --     end)
 --
 -- Every node reads and changes its own copy without waiting. A node sees a change only together
 -- with all changes that its writer had seen (causal consistency). To keep the map on disk, give it
 -- to `durable.replica`, and replies wait until its changes are there. A node without a disk starts
 -- empty, and may show an older state than before its restart until it has caught up.
+--
+-- **Defaults.** Apply a default when you read, as with the theme above. Never write one at the
+-- start, even if `has` says that the key is missing. A node with a new disk has not heard of the
+-- cluster's value yet, so its default would be the later write, and win everywhere.
 --
 -- **Concurrent changes.** The first write decides the kind of a key, until the key is removed.
 --
@@ -93,6 +97,7 @@
 local brief = require "hearsay.brief"
 local changes = require "hearsay.crdt.changes"
 local errors = require "hearsay.errors"
+local expect = require "hearsay.internal.expect"
 local intake = require "hearsay.internal.intake"
 local json = require "hearsay.json"
 local malformed = require "hearsay.malformed"
@@ -136,7 +141,8 @@ local map = {}
 ---@param options? { replica: string? } `replica` names the writer outside a node. The name must be
 ---   new for each map
 ---@return hearsay.crdt.map.Map
-function map.new(options)
+function map.new(options, ...)
+  expect.no_more("map.new", ...)
   options = take_options("map.new", { replica = { "string" } }, options or {})
   local node = package.loaded.hearsay
   local store, warnings = map_store.new(), 0
@@ -260,7 +266,10 @@ end
 --- of its elements' JSON texts.
 ---@param key string
 ---@return any value nil if there is none
-function Map:get(key)
+function Map:get(key, surplus)
+  if surplus ~= nil then
+    expect.no_more("map:get", surplus)
+  end
   begin(self, "get", key)
   return decode(self.store:text_of(key))
 end
@@ -269,7 +278,10 @@ end
 ---@param key string
 ---@param element? any
 ---@return boolean
-function Map:has(key, element)
+function Map:has(key, element, surplus)
+  if surplus ~= nil then
+    expect.no_more("map:has", surplus)
+  end
   begin(self, "has", key)
   if element == nil then
     return self.store:kind_of(key) ~= nil
@@ -285,7 +297,10 @@ end
 ---@param value any any JSON value, including json.null
 ---@param options? { ttl: number? } `ttl` is the seconds until the value expires; by default it
 ---  never does
-function Map:put(key, value, options)
+function Map:put(key, value, options, surplus)
+  if surplus ~= nil then
+    expect.no_more("map:put", surplus)
+  end
   begin(self, "put", key)
   local name, text = writer(self, "put"), encode("put", value)
   local ms = time_to_live("put", options)
@@ -306,7 +321,10 @@ end
 ---@param options? { ttl: number? } `ttl` is the seconds until the total that this node has added
 ---  since its start expires
 ---@return integer # the new value
-function Map:increment(key, amount, options)
+function Map:increment(key, amount, options, surplus)
+  if surplus ~= nil then
+    expect.no_more("map:increment", surplus)
+  end
   begin(self, "increment", key)
   if amount == nil then
     amount = 1
@@ -333,7 +351,10 @@ end
 ---@param element any any JSON value; 1, 1.0 and "1" are different
 ---@param options? { ttl: number? } `ttl` is the seconds until this element expires
 ---@return boolean # whether it is new
-function Map:add(key, element, options)
+function Map:add(key, element, options, surplus)
+  if surplus ~= nil then
+    expect.no_more("map:add", surplus)
+  end
   begin(self, "add", key)
   local name, text = writer(self, "add"), encode("add", element)
   local ms = time_to_live("add", options)
@@ -351,7 +372,10 @@ end
 ---@param key string
 ---@param element any
 ---@return boolean # whether the set had it
-function Map:discard(key, element)
+function Map:discard(key, element, surplus)
+  if surplus ~= nil then
+    expect.no_more("map:discard", surplus)
+  end
   begin(self, "discard", key)
   local name, text = writer(self, "discard"), encode("discard", element)
   check_kind(self, "discard", key, SET)
@@ -367,9 +391,7 @@ end
 ---@return boolean # whether the map had it
 function Map:remove(key, ...)
   begin(self, "remove", key)
-  if ... ~= nil then
-    error("map.remove: expected only a key; discard removes one element of a set", 2)
-  end
+  expect.that("map.remove", ... == nil, "only a key", ..., "discard removes one element of a set")
   local name, kind = writer(self, "remove"), self.store:kind_of(key)
   if kind then
     change(self, name, key, self.store:collect({}, key, kind))
@@ -383,7 +405,10 @@ end
 ---@param key string
 ---@param ttl number seconds from now
 ---@return boolean # false if there is nothing to renew, for example because the entry has expired
-function Map:renew(key, ttl)
+function Map:renew(key, ttl, surplus)
+  if surplus ~= nil then
+    expect.no_more("map:renew", surplus)
+  end
   begin(self, "renew", key)
   local name, ms = writer(self, "renew"), time_to_live("renew", { ttl = ttl or false })
   local store = self.store
@@ -407,7 +432,10 @@ end
 --- Returns the keys, in byte order. O(all keys).
 ---@param prefix? string return only the keys that begin with this prefix
 ---@return string[]
-function Map:keys(prefix)
+function Map:keys(prefix, surplus)
+  if surplus ~= nil then
+    expect.no_more("map:keys", surplus)
+  end
   prefix = prefix or ""
   begin(self, "keys", prefix)
   local found = {}
@@ -423,7 +451,10 @@ end
 
 --- Returns a copy of all entries.
 ---@return table<string, any>
-function Map:value()
+function Map:value(surplus)
+  if surplus ~= nil then
+    expect.no_more("map:value", surplus)
+  end
   begin(self, "value", "")
   local entries = {}
   for _, key in ipairs(self:keys()) do
@@ -438,7 +469,8 @@ end
 --- For a set, the function is called once for each element: `value` is an element that was added,
 --- or `old` is an element that was removed. A durable map also reports the entries that it loads.
 ---@param fn fun(key: string, value: any, old: any) nil stands for no entry
-function Map:on_change(fn)
+function Map:on_change(fn, ...)
+  expect.no_more("map:on_change", ...)
   begin(self, "on_change", "")
   self.changes = changes.listen(self.changes, fn, function(slot, new, old)
     return slots.split(slot), decode(new), decode(old)
@@ -449,7 +481,10 @@ end
 --- Returns the map's whole state, for `merge` on another replica. It includes the time that each
 --- entry has left.
 ---@return table
-function Map:state()
+function Map:state(surplus)
+  if surplus ~= nil then
+    expect.no_more("map:state", surplus)
+  end
   begin(self, "state", "")
   return map_delta.make(self.store, {}, now(self), true)
 end
@@ -492,7 +527,10 @@ end
 ---@param state table
 ---@return boolean? # whether anything was new; nil on an error, which leaves the map unchanged
 ---@return hearsay.errors.err? # malformed_request
-function Map:merge(state)
+function Map:merge(state, surplus)
+  if surplus ~= nil then
+    expect.no_more("map:merge", surplus)
+  end
   begin(self, "merge", "")
   local ok, err = map_delta.check(state)
   if not ok then

@@ -50,7 +50,7 @@ local NO_DOTS = {}
 ---@param ... nil no arguments are allowed; pass an initial state to `merge`
 ---@return hearsay.crdt.or_set.ORSet
 function or_set.new(...)
-  expect.nothing("or_set.new", or_set, ...)
+  expect.nothing("or_set.new", ...)
   return setmetatable({ seen = version_vector.new(), entries = {} }, ORSet)
 end
 
@@ -68,22 +68,14 @@ end
 
 --- Adds a copy of an element. If the set has it already, the add still wins over concurrent
 --- removes.
----@param ... any the element: any JSON value, where 1, 1.0 and "1" are different. It may be
----  preceded by the name of the writing replica. If that name is node.id, the set's own replica
----  name is used instead
+---@param ... any the element: any JSON value, where 1, 1.0 and "1" are different. Before init
+---  and in plain Lua, the name of the writing replica comes first
 ---@return boolean? # whether it is new
 ---@return hearsay.errors.err? # abort if this replica's count of adds would overflow 64 bits
 function ORSet:add(...)
-  local id, element = ...
-  if element == nil and replica.is_name_omitted(self, select("#", ...)) then
-    id, element = nil, id
-  elseif type(id) ~= "string" then
-    element = nil
-  end
-  if element == nil then
-    error("or_set.add: expected a replica's id, a string, and an element. After init, a node may "
-      .. "leave out the id", 2)
-  elseif replica.is_node_id(id) then
+  local id, element = replica.name_and_value("or_set.add", "an element", self, select("#", ...),
+    ...)
+  if replica.is_node_id(id) then
     id = nil
   end
   intake.check_depth(element)
@@ -107,7 +99,10 @@ end
 --- Removes an element, with all adds of it that this replica has seen.
 ---@param element any
 ---@return boolean # whether the set had it
-function ORSet:remove(element)
+function ORSet:remove(element, surplus)
+  if surplus ~= nil then
+    expect.no_more("or_set:remove", surplus)
+  end
   if element == nil then
     error("or_set.remove: expected an element", 2)
   end
@@ -124,7 +119,10 @@ end
 --- Whether the set has an element.
 ---@param element any
 ---@return boolean
-function ORSet:has(element)
+function ORSet:has(element, surplus)
+  if surplus ~= nil then
+    expect.no_more("or_set:has", surplus)
+  end
   if element == nil then
     expect.object(self, "has")
     return false
@@ -134,14 +132,20 @@ end
 
 --- Returns copies of the elements, in the order of their JSON texts.
 ---@return any[]
-function ORSet:value()
+function ORSet:value(surplus)
+  if surplus ~= nil then
+    expect.no_more("or_set:value", surplus)
+  end
   return decode_all(sorted.keys(self.entries))
 end
 
 --- Returns the set's state for `merge`: the elements, each with the ids of its adds (dots).
 ---@return table # `seen`, the state of a version vector, and `entries`, an array of
 ---   [element, {replica: number}]
-function ORSet:state()
+function ORSet:state(surplus)
+  if surplus ~= nil then
+    expect.no_more("or_set:state", surplus)
+  end
   local texts = sorted.keys(self.entries)
   local list = decode_all(texts)
   for i, text in ipairs(texts) do
@@ -207,7 +211,10 @@ end
 ---@param state table
 ---@return boolean? # whether the state has changed; nil on an error, which changes nothing
 ---@return hearsay.errors.err? # malformed_request
-function ORSet:merge(state)
+function ORSet:merge(state, surplus)
+  if surplus ~= nil then
+    expect.no_more("or_set:merge", surplus)
+  end
   replica.note_change(self)
   local theirs, err = read_entries(state)
   if not theirs then
@@ -252,7 +259,8 @@ end
 --- Registers a function to call for each element that is added or removed. hearsay.crdt says how
 --- callbacks run.
 ---@param fn fun(element: any, is_present: boolean)
-function ORSet:on_change(fn)
+function ORSet:on_change(fn, ...)
+  expect.no_more("or_set:on_change", ...)
   self["hearsay.changes"] = changes.listen(self["hearsay.changes"], fn, function(text, is_present)
     return json.decode(text, false, true), is_present
   end)

@@ -23,12 +23,10 @@ local pn_counter = {}
 
 local CHANGES <const> = "hearsay.changes" -- the field of on_change; plain names are the script's
 
-local checked_id -- the last name that was checked, so that further calls with it cost nothing
-
 --- Makes a counter at 0.
 -- @treturn pn_counter
 function pn_counter.new(...)
-  expect.nothing("pn_counter.new", pn_counter, ...)
+  expect.nothing("pn_counter.new", ...)
   return setmetatable({ plus = g_counter.new(), minus = g_counter.new() }, PNCounter)
 end
 
@@ -39,30 +37,22 @@ end
 
 --- Counts up or down.
 -- @param ... the delta, an integer. The name of a replica may come first; see
---   hearsay.crdt.g_counter
+--   hearsay.crdt
 -- @treturn[1] table a state with only this change, which is all that others need to merge
 -- @treturn[2] nil
 -- @treturn[2] err abort if all that was ever added, or taken away, would not fit 64 bits. Nothing
 --   is changed
+-- @raise error 12 (malformed-request) for any other delta. In a handler, that becomes the reply
 function PNCounter:add(...)
-  local id, delta = ...
-  if delta == nil and replica.is_name_omitted(self, select("#", ...)) then
-    id, delta = names.for_change(self, count_of, self.plus.vector.counts,
-      self.minus.vector.counts), id
-  elseif id ~= checked_id then
-    checked_id = id
-    replica.check_name("pn_counter.add", id,
-      "only a delta, since counts under node.id can be lost after a restart")
-  end
+  local id, delta = replica.name_and_delta("pn_counter.add", self, ...)
+  id = id or names.for_change(self, count_of, self.plus.vector.counts, self.minus.vector.counts)
   if delta == math.mininteger then -- it has no positive counterpart
     return nil, errors.new("abort", ("%d does not fit 64 bits"):format(delta))
   end
   replica.note_change(self)
   local old = self[CHANGES] and self:value()
   local part = delta < 0 and self.minus or self.plus
-  if math.type(delta) == "integer" then
-    names.note_count(self, id, count_of(self, id) + math.abs(delta))
-  end
+  names.note_count(self, id, count_of(self, id) + math.abs(delta))
   local change, err = part["hearsay.add"](part, id, math.abs(delta))
   if not change then
     return nil, err
@@ -76,7 +66,10 @@ end
 -- @treturn[1] integer
 -- @treturn[2] nil
 -- @treturn[2] err abort if either does not fit 64 bits
-function PNCounter:value()
+function PNCounter:value(surplus)
+  if surplus ~= nil then
+    expect.no_more("pn_counter:value", surplus)
+  end
   local plus, err = self.plus:value()
   local minus, other_err = self.minus:value()
   if not plus or not minus then
@@ -87,7 +80,10 @@ end
 
 --- Returns the counts of all replicas.
 -- @treturn table `p` and `n`, each a table of replica to count
-function PNCounter:state()
+function PNCounter:state(surplus)
+  if surplus ~= nil then
+    expect.no_more("pn_counter:state", surplus)
+  end
   return { p = self.plus:state(), n = self.minus:state() }
 end
 
@@ -96,7 +92,10 @@ end
 -- @treturn[1] boolean whether anything was new
 -- @treturn[2] nil
 -- @treturn[2] err malformed_request; nothing is changed
-function PNCounter:merge(state)
+function PNCounter:merge(state, surplus)
+  if surplus ~= nil then
+    expect.no_more("pn_counter:merge", surplus)
+  end
   replica.note_change(self)
   local is_state = g_counter.is_state
   if type(state) ~= "table" or not is_state(state.p) or not is_state(state.n) then
@@ -113,7 +112,8 @@ end
 
 --- Calls a function after each change of the value. hearsay.crdt says how callbacks run.
 -- @tparam fun(value:integer,old:integer) fn
-function PNCounter:on_change(fn)
+function PNCounter:on_change(fn, ...)
+  expect.no_more("pn_counter:on_change", ...)
   self[CHANGES] = changes.listen(self[CHANGES], fn, changes.new_and_old)
 end
 

@@ -5,7 +5,9 @@
 --- The code calls an incarnation a `life`. hearsay.crdt.names derives the names of the node's
 --- objects from that name.
 
+local expect = require "hearsay.internal.expect"
 local intake = require "hearsay.internal.intake"
+local malformed = require "hearsay.malformed"
 
 local replica = {
   --- For each object that hearsay.durable stores, a function that returns the text of its last
@@ -26,6 +28,9 @@ local NAME_BITS = 48
 ---@type string?
 local life
 
+---@type string?
+local known_id
+
 --- The methods that `check_name` has warned about.
 ---@type table<string, true?>
 local has_warned = {}
@@ -33,8 +38,11 @@ local has_warned = {}
 -- Returns this node's id, or nil before init and in plain Lua, where the CRDTs also work.
 ---@return string?
 local function node_id()
-  local node = package.loaded.hearsay
-  return node and rawget(node, "id")
+  if not known_id then
+    local node = package.loaded.hearsay
+    known_id = node and rawget(node, "id")
+  end
+  return known_id
 end
 
 --- Returns the replica name of this incarnation. Call it only after init.
@@ -84,16 +92,7 @@ function replica.is_node_id(name)
   return name ~= nil and name == node_id()
 end
 
---- Whether a call of a method such as `set:add([name,] value)` has left out the replica name, so
---- that its single argument is the value. A node may do that after init.
----@param object any the method's `self`
----@param count integer the number of arguments, without `self`
----@return boolean
-function replica.is_name_omitted(object, count)
-  return count == 1 and type(object) == "table" and (life ~= nil or node_id() ~= nil)
-end
-
---- Warns if a script uses node.id as its replica name without storing its state. Such a script
+--- Warns if a script uses node.id as a clock's replica name without storing the clock. The script
 --- would count from 0 again after a restart, and reuse numbers that its peers have already seen. We
 --- assume that a script stores its state if it has loaded hearsay.log or hearsay.kv. The library
 --- cannot substitute a safe name, because scripts see the name as a key in the state. Since
@@ -110,6 +109,60 @@ function replica.check_name(where, name, expected)
   local place = require("hearsay.internal.misuse").caller()
   package.loaded.hearsay.log("hearsay: warning %s%s: expected %s, got %q",
     place and place .. ": " or "", where, expected, name)
+end
+
+--- Reads the arguments `[name,] value` of a method whose value may be a string too.
+---
+--- After init the library names the replica, so a first argument other than node.id is an error. In
+--- `cart:add("milk", { ttl = 5 })` it would be the value that the script meant to keep. Before init
+--- and in plain Lua, the name is needed.
+---@param where string the method's name, for errors
+---@param what string how errors call the value, such as "an element"
+---@param object any the method's `self`
+---@param count integer the number of the method's arguments, without `self`; they follow
+---@return string? name nil if it was left out
+---@return any value
+function replica.name_and_value(where, what, object, count, name, value, surplus)
+  if count == 1 and name ~= nil and type(object) == "table" and (life or node_id()) then
+    return nil, name
+  end
+  if value ~= nil and name ~= (node_id() or name) then
+    expect.that(where, false, "only " .. what, value, "After init, the node names its replica")
+  elseif type(name) ~= "string" or value == nil then
+    error(("%s: expected a replica's id, a string, and %s. After init, a node may leave out the id")
+      :format(where, what), 3)
+  elseif surplus ~= nil then
+    expect.no_more(where, surplus)
+  end
+  return name, value
+end
+
+--- Reads the arguments `[name,] delta` of a counter's `add`. A delta that is no integer may come
+--- from a client, so it raises error 12, which becomes the reply.
+---
+--- node.id counts as no name. A restarted node would count from 0 again under it, and its peers
+--- would ignore the smaller number.
+---@param where string the method's name, for errors
+---@param object any the method's `self`
+---@return string? name nil if the library must choose it
+---@return integer delta
+function replica.name_and_delta(where, object, name, delta, surplus)
+  if type(object) ~= "table" then
+    expect.object(object, "add")
+  elseif surplus ~= nil then
+    expect.no_more(where, surplus)
+  elseif delta == nil and (life or node_id()) then
+    name, delta = nil, name
+  elseif type(name) ~= "string" then
+    expect.that(where, false, "a replica's id, a string", name,
+      "After init, a node passes only the delta")
+  elseif name == node_id() then
+    name = nil
+  end
+  if math.type(delta) ~= "integer" then
+    error(select(2, malformed("add", "a delta, an integer", delta)), 0)
+  end
+  return name, delta
 end
 
 --- Raises an error if hearsay.durable has not opened its log file yet, which it does at init. The

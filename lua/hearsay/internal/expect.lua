@@ -35,12 +35,46 @@ function expect.main_part(where)
   end
 end
 
---- Raises an error if a function has got a further argument, which it would ignore.
+-- Whether an argument is the module of the function `where`. A call with a colon, such as
+-- `tasks:lock()`, passes it, and does what it seems to do.
 ---@param where string
----@param what string the arguments that the function takes
----@param ... any the further arguments
-function expect.no_more(where, what, ...)
-  expect.that(where, (...) == nil, "only " .. what, (...))
+---@param got any
+---@return boolean
+local function is_module(where, got)
+  local name = where:match("%.([%w_]+)$")
+  return name ~= nil and type(got) == "table" and type(rawget(got, name)) == "function"
+end
+
+--- Raises an error if a function has got more arguments than it takes. Every function of the
+--- reference begins with this check, or in C with bind_no_more, which calls it. Most pass it their
+--- `...`. That costs about 500 instructions, so a function that may run for each message has a last
+--- parameter `surplus`, and calls this only if that is not nil.
+---@param where string
+---@param first any the first argument that the function would ignore
+---@param second any the next one
+function expect.no_more(where, first, second)
+  if second ~= nil or first ~= nil and not is_module(where, first) then
+    expect.that(where, false, "no further argument", first == nil and second or first,
+      "If it is a further result of a call, put that call in parentheses")
+  end
+end
+
+--- Raises an error if no message or snapshot could hold a value that is not a table. An object that
+--- keeps such a value without encoding it would fail much later, and far from the cause.
+---@param where string
+---@param what string the value's role, such as "a key"
+---@param value any
+function expect.encodable(where, what, value)
+  local kind = type(value)
+  if kind == "string" then
+    if not utf8.len(value) then
+      raise(("%s: expected %s in UTF-8, got other bytes. string.sub can cut a character in two; "
+        .. "utf8.offset finds where one begins"):format(where, what))
+    end
+  elseif kind == "function" or kind == "thread" or kind == "number" and value - value ~= 0 then
+    raise(("%s: expected %s that JSON can hold, got %s"):format(where, what,
+      kind == "number" and value or kind))
+  end
 end
 
 --- Whether a value looks like a list, judged in O(1) by its first item. A set of hearsay.seen
@@ -65,12 +99,13 @@ end
 --- Raises an error if a constructor that takes no initial state was given an argument. The module
 --- itself is allowed, since the constructor may be called with a colon.
 ---@param where string
----@param module table
 ---@param got any
-function expect.nothing(where, module, got)
-  if got ~= nil and got ~= module then
+---@param ... any
+function expect.nothing(where, got, ...)
+  if got ~= nil and not is_module(where, got) then
     expect.that(where, false, "no argument", got, "It starts empty, so change it afterwards")
   end
+  expect.no_more(where, ...)
 end
 
 return expect

@@ -15,6 +15,7 @@
 
 local copies = require "hearsay.internal.copies"
 local digest = require "hearsay.digest"
+local expect = require "hearsay.internal.expect"
 local hashes = require "hearsay.raft.machine.hashes"
 local json = require "hearsay.json"
 
@@ -25,7 +26,7 @@ local WEAK, WEAK_KEYS = { __mode = "v" }, { __mode = "k" }
 -- short, a large map is split into many tables, called shards.
 local SHARDS, SPLIT_AT = 1024, 4096 -- the map is split after SPLIT_AT keys were added
 
-local hash = digest.bytes
+local hash, utf8_len = digest.bytes, utf8.len
 
 -- The map's private fields. They have a prefix because the script may add fields of its own.
 local TABLES <const> = "hearsay.shards" -- a list of 1 or SHARDS shards, with frozen values
@@ -53,7 +54,8 @@ local map = {}
 
 --- Makes an empty map.
 ---@return hearsay.raft.map.Map
-function map.new()
+function map.new(...)
+  expect.nothing("map.new", ...)
   return setmetatable({ [TABLES] = { {} }, [UNDOS] = setmetatable({}, WEAK), [MASK] = 0,
     [ROOM] = SPLIT_AT, [HAS_COPIES] = false, [CHECKSUM] = 0 }, Map)
 end
@@ -61,7 +63,10 @@ end
 --- Returns the value of a key.
 ---@param key string
 ---@return any value nil if there is none
-function Map:get(key)
+function Map:get(key, surplus)
+  if surplus ~= nil then
+    expect.no_more("map:get", surplus)
+  end
   local place = self[MASK] > 0 and type(key) == "string" and (hash(key) & self[MASK]) + 1 or 1
   if self[HAS_COPIES] then
     return copies.thaw(self[TABLES][place][key])
@@ -90,15 +95,22 @@ local function share(key_hash, value)
 end
 
 --- Sets the value of a key.
----@param key string
+---@param key string any text in UTF-8
 ---@param value any any JSON value; nil removes the key
-function Map:set(key, value)
+function Map:set(key, value, surplus)
+  if surplus ~= nil then
+    expect.no_more("map:set", surplus)
+  end
   if type(key) ~= "string" then
     error("map:set: expected a key, a string, got " .. type(key), 2)
+  elseif not utf8_len(key) then
+    expect.encodable("map:set", "a key", key)
   end
   local kind = type(value)
   if kind == "table" or kind == "userdata" then
     value, self[HAS_COPIES] = copies.freeze(value), true
+  elseif kind ~= "number" or value - value ~= 0 then -- finite numbers need no call
+    expect.encodable("map:set", "a value", value)
   end
   if self[MASK] == 0 and self[TABLES][1][key] == nil then
     self[ROOM] = self[ROOM] - 1
@@ -169,7 +181,10 @@ end
 --- values. Later calls of `set` do not affect the result, so an unfinished iterator keeps the old
 --- values of changed keys in memory.
 ---@return fun(): table<string, any>?
-function Map:parts()
+function Map:parts(surplus)
+  if surplus ~= nil then
+    expect.no_more("map:parts", surplus)
+  end
   local shards, undos, place, copy, key = self[TABLES], {}, 1, nil, nil
   for each = 1, #shards do
     undos[each] = begin_undo(self, each, undos)
@@ -194,14 +209,20 @@ function Map:parts()
 end
 
 --- Removes all keys.
-function Map:clear()
+function Map:clear(surplus)
+  if surplus ~= nil then
+    expect.no_more("map:clear", surplus)
+  end
   self[TABLES], self[UNDOS], self[MASK], self[ROOM] = { {} }, setmetatable({}, WEAK), 0, SPLIT_AT
   self[CHECKSUM] = self[CHECKSUM] and 0
 end
 
 --- Sets every key and value of a part that `parts` returned.
 ---@param part table<string, any>
-function Map:add(part)
+function Map:add(part, surplus)
+  if surplus ~= nil then
+    expect.no_more("map:add", surplus)
+  end
   for key, value in pairs(part) do
     self:set(key, value)
   end

@@ -8,6 +8,7 @@
 -- one.
 -- @module sim.base.schema
 
+local expect = require "hearsay.internal.expect"
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
@@ -111,7 +112,8 @@ made("string", schema.text)
 --- One given text, or true.
 -- @tparam string|boolean given
 -- @treturn function
-function schema.exactly(given)
+function schema.exactly(given, ...)
+  expect.no_more("schema.exactly", ...)
   return made(value.text(given), function(v, path)
     return v ~= given and expected(value.text(given), v, path) or nil
   end)
@@ -132,7 +134,8 @@ end
 --- A list whose items have a schema, or null, which is how Go writes a nil slice.
 -- @tparam function item
 -- @treturn function
-function schema.list(item)
+function schema.list(item, ...)
+  expect.no_more("schema.list", ...)
   item = usable(item)
   return made(function() return "list of " .. schema.describe(item) end, function(v, path)
     if v == json.null then
@@ -167,7 +170,8 @@ end
 -- @tparam[opt] table optional the schema of each field that may be missing
 -- @tparam[opt] function others the schema of all other fields, where an object may have some
 -- @treturn function
-function schema.object(fields, optional, others)
+function schema.object(fields, optional, others, ...)
+  expect.no_more("schema.object", ...)
   local names = sorted.keys(fields)
   for _, name in ipairs(names) do
     if type(fields[name]) == "string" then -- as in the declarations of node.on
@@ -204,7 +208,8 @@ end
 --- An object with any keys, whose values have a schema.
 -- @tparam function field
 -- @treturn function
-function schema.map(field)
+function schema.map(field, ...)
+  expect.no_more("schema.map", ...)
   return schema.object({}, nil, field)
 end
 
@@ -214,7 +219,8 @@ end
 -- @tparam string what describes it, as in "a read or a write"
 -- @tparam[opt] function hint_for gets a value that fits neither, and may return advice
 -- @treturn function
-function schema.either(first, second, what, hint_for)
+function schema.either(first, second, what, hint_for, ...)
+  expect.no_more("schema.either", ...)
   return made("`" .. what:gsub(" or ", "` or `") .. "`", function(v, path)
     if not (first(v, TRIAL) and second(v, TRIAL)) then
       return nil

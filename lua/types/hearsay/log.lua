@@ -49,7 +49,8 @@ local a_log = {}
 
 ---Adds a value at the end of a log: at offset 0, or one above the highest offset.
 ---
----Raises if the value cannot be encoded as JSON
+---Raises if the key is not UTF-8, or the value cannot be encoded as JSON. A client's request gets
+---error 12 for a value that is nested too deeply to be read back, and 11 if the memory is full
 ---@param key string
 ---@param value any any JSON value
 ---@return integer|nil # the offset
@@ -58,7 +59,7 @@ function a_log:append(key, value) end
 
 ---Puts a value at a given offset. Offsets may come in any order.
 ---
----Raises if the value cannot be encoded as JSON, and as read
+---Raises as append, and as read
 ---@param key string
 ---@param offset integer from 0
 ---@param value any any JSON value

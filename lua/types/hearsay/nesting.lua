@@ -6,8 +6,8 @@
 ---A message may be nested at most 128 levels deep, and its transport limits its length. A client's
 ---value can fit in its request, but be too deep or too long for the message in which a node wraps
 ---it. A node that accepted such a value could never spread it. And a node that runs out of memory
----in the middle of a change may keep half of it. So gossip, sets, kafka and transactions check each
----value before they change any state. Do the same before you keep a value in a table of your own.
+---in the middle of a change may keep half of it. So the library's objects check each value before
+---they change any state. You need this module only before you keep a value in a table of your own.
 ---@class hearsay.nesting
 local nesting = {}
 

@@ -40,10 +40,8 @@ function retry.backoff(options) end
 ---retryable, and when the next pause would not end before the deadline.
 ---
 ---After a timeout, a request may have had its effect, and only the caller knows whether a second
----one does harm. So `retryable` has no default:
----
----    retryable = function(err) return err.definite end -- for an add, which must not count twice
----    retryable = function() return true end -- for a read, or another idempotent request
+---one does harm. So `retryable` has no default. For an add, which must not count twice, return
+---`err.definite`. For a read, or another idempotent request, return true.
 ---
 ---Raises on invalid options
 ---@param fn function gets the number of the attempt, from 1; returns anything but nil on success, or nil and an error

@@ -28,7 +28,8 @@ local a_seen = {}
 
 ---Adds a value. O(1).
 ---
----Raises if it cannot be encoded as JSON
+---Raises if it cannot be encoded as JSON. In the handler of a client's request also as
+---nesting.check, if the node could not keep the value or send it on
 ---@param value any any JSON value
 ---@return boolean # true if it is new
 function a_seen:add(value) end

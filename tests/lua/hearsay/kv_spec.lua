@@ -133,8 +133,8 @@ describe("kv.barrier", function()
 
   it("is not there for lww-kv", function()
     local nodes = start()
-    for _, method in ipairs({ "barrier", "read_newest" }) do
-      local _, err = nodes:call("n0", "lww", method, "k")
+    for _, call in ipairs({ { "barrier" }, { "read_newest", "k" } }) do
+      local _, err = nodes:call("n0", "lww", table.unpack(call))
       assert.equal("not_supported", err.name)
     end
   end)

@@ -52,7 +52,7 @@ describe("in a node, this raises at the script's line:", function()
     ['m("swim").start():state({ "n1" })'] = "expected a node's id",
     ['m("scope").on_exit({})'] = "expected a function",
     ['m("errors").define(1000, "mine", { definite = "yes" })'] = "expected true or false",
-    ['m("errors").define(1000, "mine", { true })'] = "expected options with names",
+    ['m("errors").define(1000, "mine", { true })'] = "expected only the options definite and text",
     ['m("topology").ring({ n0 = true })'] = "expected a list of ids",
     ['m("topology").total("n0")'] = "expected a list of ids",
     ['m("topology").neighbors({}, 0)'] = "expected a node's id",

@@ -2,6 +2,7 @@
 -- of a node exist only in one, so this is run as a script, too:
 --
 --     ./node tests/project/docs/api.lua hearsay hearsay.kv ..  writes {module: description} as JSON
+local classes_of = dofile("tests/project/docs/classes.lua")
 local json = require "hearsay.json"
 
 -- The names of a Lua function's parameters, `...` for more; nil for a C function.
@@ -30,36 +31,6 @@ local function functions_of(t)
   return functions
 end
 
--- Classes that the functions of a module use: tables that are their own __index, by the names of
--- the variables that hold them.
-local function find_classes(value, classes, visited, depth)
-  if visited[value] or depth > 4 then
-    return
-  end
-  visited[value] = true
-  if type(value) == "function" then
-    for i = 1, math.huge do
-      local name, held = debug.getupvalue(value, i)
-      if not name then
-        break
-      elseif type(held) == "table" and rawget(held, "__index") == held then
-        classes[name] = classes[name] or functions_of(held)
-        find_classes(held, classes, visited, depth + 1)
-      elseif type(held) == "function" then
-        find_classes(held, classes, visited, depth + 1)
-      end
-    end
-  elseif type(value) == "table" then
-    for _, held in pairs(value) do
-      find_classes(held, classes, visited, depth + 1)
-    end
-    local metatable = getmetatable(value)
-    if type(metatable) == "table" then
-      find_classes(metatable, classes, visited, depth + 1)
-    end
-  end
-end
-
 local function describe(name)
   local module = require(name)
   local description = { functions = functions_of(module), fields = json.array(), classes = {} }
@@ -69,19 +40,8 @@ local function describe(name)
     end
   end
   table.sort(description.fields)
-  find_classes(module, description.classes, {}, 0)
-  -- Classes in C: their metatables have the module's name, or one behind it: hearsay.world.event.
-  for key, metatable in pairs(debug.getregistry()) do
-    local class = type(key) == "string" and (key == name and name:match("[^.]+$")
-      or key:match("^" .. name:gsub("%.", "%%.") .. "%.(%l+)$"))
-    if class and type(metatable) == "table" and metatable.__index
-      and (name ~= "hearsay" or class == "timer" or class == "condition") then
-      local methods = metatable.__index
-      if type(methods) == "function" then -- of a set, which is a list too: see core/bind/seen.c
-        methods = select(2, debug.getupvalue(methods, 2))
-      end
-      description.classes[class] = functions_of(methods)
-    end
+  for class, methods in pairs(classes_of(name)) do
+    description.classes[class] = functions_of(methods)
   end
   return description
 end

@@ -25,7 +25,8 @@ return {
   ["lww_register.new"] = { after = GOSSIP:format("name"), state = "name:value()", kept = "Ada" },
   ["or_set.new"] = { state = "#cart:value()", kept = 4, -- one for each life of a node
     after = GOSSIP:format("cart") .. "node.on_init(function() cart:add(node.random()) end)" },
-  ['shop:increment("visits")'] = { state = 'shop:get("visits")', kept = 4 },
+  ['shop:increment("visits")'] = { request = { type = "open" }, reply = { theme = "light" },
+    state = 'shop:get("visits")', kept = 2 },
   ["durable.set("] = { before = "local values = seen.new()",
     request = { type = "add", element = "LIFE" }, state = "#values", kept = 2, keepers = { "n0" } },
   ["errors.new("] = { before = 'local key = "x"', reply = { code = 20 } },

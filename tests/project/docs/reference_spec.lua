@@ -145,8 +145,9 @@ describe("the reference", function()
         if item.class then
           table.insert(names, 1, "self")
         end
-        if params[#names + 1] == "..." then -- arguments of an earlier release
-          names[#names + 1] = "..."
+        local extra = params[#names + 1]
+        if extra == "..." or extra == "surplus" then -- see expect.no_more
+          names[#names + 1] = extra
         end
         assert.same(params, json.array(names), where)
         checked = checked + 1

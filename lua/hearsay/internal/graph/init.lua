@@ -79,6 +79,9 @@ end
 ---@param host hearsay.internal.graph.Host
 ---@return hearsay.internal.graph.Graph
 local function of_function(make, ids, host)
+  if graph.name_of(make) then -- a file has returned one of ours, which takes other arguments
+    return graph.resolve(make, ids, host)
+  end
   local random = require("hearsay.topology.random_graphs").stream(host.seed or 1)
   local made = call(host, make, lists.append({}, ids), random, host.regions or {})
   failure.need(type(made) == "table",

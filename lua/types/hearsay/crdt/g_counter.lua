@@ -9,9 +9,6 @@
 ---
 ---Each replica has a count of its own, which no other replica changes. So the greater of two counts
 ---of a replica is the later one, and nothing is counted twice. The value is the sum.
----
----A restarted node has forgotten its count and begins at 0, and the others would ignore the smaller
----number. So node.id is no safe name for a replica, unless the script stores the counter.
 ---@class hearsay.crdt.g_counter
 local g_counter = {}
 
@@ -28,9 +25,11 @@ function g_counter.is_state(state) end
 local a_g_counter = {}
 
 ---Counts up.
----@param ... any the delta, an integer from 0. The name of a replica may come first
+---
+---Raises error 12 (malformed-request) for any other delta. In a handler, that becomes the reply
+---@param ... any the delta, an integer from 0. The name of a replica may come first; see hearsay.crdt
 ---@return table|nil # a state with only this replica, which is all that others need to merge
----@return hearsay.errors.err|nil # malformed_request for any other delta; abort if the sum would not fit 64 bits. Nothing is changed
+---@return hearsay.errors.err|nil # abort if the sum would not fit 64 bits. Nothing is changed
 function a_g_counter:add(...) end
 
 ---Returns the sum of all replicas.

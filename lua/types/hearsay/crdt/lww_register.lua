@@ -29,7 +29,7 @@ function lww_register.new(...) end
 local a_register = {}
 
 ---Writes a copy of a value, which replaces every value that this replica has seen.
----@param ... any the value: any JSON value, including json.null. It may be preceded by the name of the writing replica
+---@param ... any the value: any JSON value, including json.null. Before init and in plain Lua, the name of the writing replica comes first
 function a_register:set(...) end
 
 ---Returns a copy of the value.

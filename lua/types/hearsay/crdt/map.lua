@@ -10,18 +10,22 @@
 ---
 ---    shop:on_change(function(key, value) print(key, value) end)
 ---
----    node.on_init(function()
+---    node.on("open", function()
 ---      shop:put("motd", { text = "Hello" })
 ---      shop:increment("visits")
 ---      shop:add("tills", node.id, { ttl = 5 })  -- gone after 5 s, unless it is added again
----      shop:get("visits")                       -- 1
----      shop:remove("motd")
+---      shop:remove("closed")
+---      return { type = "open_ok", theme = shop:get("theme") or "light" }
 ---    end)
 ---
 ---Every node reads and changes its own copy without waiting. A node sees a change only together
 ---with all changes that its writer had seen (causal consistency). To keep the map on disk, give it
 ---to `durable.replica`, and replies wait until its changes are there. A node without a disk starts
 ---empty, and may show an older state than before its restart until it has caught up.
+---
+---**Defaults.** Apply a default when you read, as with the theme above. Never write one at the
+---start, even if `has` says that the key is missing. A node with a new disk has not heard of the
+---cluster's value yet, so its default would be the later write, and win everywhere.
 ---
 ---**Concurrent changes.** The first write decides the kind of a key, until the key is removed.
 ---

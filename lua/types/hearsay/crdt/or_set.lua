@@ -37,7 +37,7 @@ local a_or_set = {}
 
 ---Adds a copy of an element. If the set has it already, the add still wins over concurrent
 ---removes.
----@param ... any the element: any JSON value, where 1, 1.0 and "1" are different. It may be preceded by the name of the writing replica. If that name is node.id, the set's own replica name is used instead
+---@param ... any the element: any JSON value, where 1, 1.0 and "1" are different. Before init and in plain Lua, the name of the writing replica comes first
 ---@return boolean? # whether it is new
 ---@return hearsay.errors.err? # abort if this replica's count of adds would overflow 64 bits
 function a_or_set:add(...) end

@@ -20,7 +20,9 @@ function pn_counter.new() end
 local a_pn_counter = {}
 
 ---Counts up or down.
----@param ... any the delta, an integer. The name of a replica may come first; see hearsay.crdt.g_counter
+---
+---Raises error 12 (malformed-request) for any other delta. In a handler, that becomes the reply
+---@param ... any the delta, an integer. The name of a replica may come first; see hearsay.crdt
 ---@return table|nil # a state with only this change, which is all that others need to merge
 ---@return hearsay.errors.err|nil # abort if all that was ever added, or taken away, would not fit 64 bits. Nothing is changed
 function a_pn_counter:add(...) end

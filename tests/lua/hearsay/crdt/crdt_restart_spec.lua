@@ -109,8 +109,8 @@ describe("after a restart,", function()
     assert_everywhere(nodes, 1)
   end)
 
-  it("a stored set has an acknowledged add, although an unsynced one had its number", function()
-    local nodes = start("or_set", 'add("mine " .. node.id, value)', { sync_time = 1500 })
+  it("a stored set has an acknowledged add, and not an unsynced one from before", function()
+    local nodes = start("or_set", "add(value)", { sync_time = 1500 })
     nodes:run(5)
     nodes:tell("n0", { type = "change", value = 1 })
     nodes:run(1.2) -- a window ends, and the sync does not
@@ -155,16 +155,6 @@ describe("after a restart,", function()
   end)
 
   for _, type in ipairs({ "g_counter", "pn_counter" }) do
-    it("a " .. type .. " under node.id would lose counts, and says so once, at once", function()
-      local nodes = start(type, "add(node.id, value)")
-      for _ = 1, 2 do
-        assert(nodes:ask("n0", { type = "change", value = 1 }))
-      end
-      assert.equal(1, select(2, nodes:log("n0"):gsub("node.lua:7: " .. type .. ".add: [^\n]*lost "
-        .. "after a restart", "")))
-      assert_everywhere(nodes, 2)
-    end)
-
     it("a stored " .. type .. " under node.id keeps its counts, without a warning", function()
       local nodes = start(type, "add(node.id, value)", { sync_time = 5 })
       assert(nodes:ask("n0", { type = "change", value = 1 }))

@@ -137,7 +137,7 @@ describe("a counter", function()
 
   it("that only grows refuses to count down", function()
     local counter = crdt.g_counter.new()
-    local _, err = counter:add("n0", -1)
+    local _, err = pcall(counter.add, counter, "n0", -1)
     assert.equal("malformed_request", err.name)
     assert.equal("add: expected a delta from 0, got -1", err.text)
   end)

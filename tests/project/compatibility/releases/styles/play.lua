@@ -88,7 +88,7 @@ function STEPS.stored(play, name)
   for _, id in ipairs(play.nodes.ids) do
     local reader = testing.start("reader.lua")
     reader:kill("n0")
-    reader:file("n0", name, assert(play.nodes:file(id, name), "no such file"))
+    reader:file("n0", name, (assert(play.nodes:file(id, name), "no such file")))
     reader:start("n0")
     local reply = assert(reader:ask("n0", { type = "entries", name = name }))
     say(play, "%s stored %s", id, json.encode(reply.entries, true))
