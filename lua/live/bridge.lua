@@ -21,6 +21,12 @@ local bridge = {
   status = "0 it was asked to end, 254 bad options, 255 could not start",
 }
 
+-- The hosts greet each other for as long as they run. The bench must not count that for the nodes.
+local function is_greeting(body)
+  return body:find('"live_here"', 1, true)
+    and (json.decode(body, false, true) or {}).type == "live_here"
+end
+
 function bridge.main(opts)
   local cluster, why = clusters.join(opts)
   local ok = cluster
@@ -59,8 +65,8 @@ function bridge.main(opts)
   end
 
   local function take_message(text)
-    local src, dest = live.envelope(text)
-    if not src then
+    local src, dest, body = live.envelope(text)
+    if not src or is_greeting(body) then
       return
     elseif src == id and (is_server[dest] or clients[dest]) or dest == id and is_server[src]
       and not src:find("^n%d") then
