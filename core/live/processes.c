@@ -32,7 +32,7 @@ static int start(lua_State *L)
 {
   luaL_checktype(L, 1, LUA_TTABLE);
   int count = (int)luaL_len(L, 1);
-  char **words = state_push_array(L, (size_t)count + 1, sizeof *words);
+  char **words = lua_newuserdatauv(L, sizeof *words * ((size_t)count + 1), 0);
   luaL_checkstack(L, count + 4, nullptr);
   for (int i = 0; i < count; i++) {
     lua_geti(L, 1, i + 1);

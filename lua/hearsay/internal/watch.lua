@@ -17,6 +17,7 @@ local watched ---@type table<string, integer>? counts by type; nil if it watches
 local watched_types = 0
 
 ---@param ... any
+---@return nil
 local function examine(...)
   return require("hearsay.internal.misreads")(...)
 end
