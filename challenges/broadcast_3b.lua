@@ -11,6 +11,7 @@
 -- Cost: one or two messages for each value and link.
 -- Survives pauses, and repeated or reordered messages.
 
+local durable = require "hearsay.durable"
 local gossip = require "hearsay.gossip"
 local node = require "hearsay"
 local seen = require "hearsay.seen"
@@ -19,7 +20,7 @@ local parameters = node.parameters({
   topology = "given", -- Maelstrom's graph; or "tree4", "./links.txt", a table or a function(ids)
 }, ...)
 
-local graph, values = gossip.graph(parameters.topology), seen.new()
+local graph, values = gossip.graph(parameters.topology), durable.keep("values", seen.new())
 
 -- Passes a new value on to all neighbours but the one that it came from.
 local function flood(value, from)

@@ -8,9 +8,10 @@
 --     n0 has a b c, n1 has confirmed 1:   push b c (lost) .. pause .. push b c -->  <-- got 3
 --
 -- Cost: a request and its reply for each batch and link. `hearsay new plain_retry` has no batches.
--- Survives partitions, pauses, and lost, repeated or reordered messages. A killed node loses the
--- values that only it had, and gets the others back.
+-- Survives partitions, pauses, and lost, repeated or reordered messages. Without a disk, a killed
+-- node loses the values that only it had, and gets the others back.
 
+local durable = require "hearsay.durable"
 local gossip = require "hearsay.gossip"
 local link = require "hearsay.gossip.link"
 local node = require "hearsay"
@@ -24,7 +25,7 @@ local parameters = node.parameters({
 }, ...)
 assert(parameters.timeout > 0 and parameters.cap >= 0, "timeout must be above 0, and cap from 0")
 
-local graph, values = gossip.graph(parameters.topology), seen.new()
+local graph, values = gossip.graph(parameters.topology), durable.keep("values", seen.new())
 local links = link.all(values) -- by node id, or nil for an id outside the cluster
 
 -- Sends, waits for the confirmation, and retries, until a neighbour has everything.

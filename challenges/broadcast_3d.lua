@@ -15,7 +15,7 @@
 --
 -- Cost: up to 2(n-1) messages a round.
 -- Survives partitions, pauses, and lost, repeated or reordered messages.
--- Without `durable`, a killed node loses the values that only it had.
+-- Without a disk, a killed node loses the values that only it had.
 --
 -- Edit one line to try `direct`. It has the lowest possible latency, one hop, and costs n-1
 -- messages a value. How they work: lua/hearsay/gossip/hub.lua and direct.lua.
@@ -32,9 +32,6 @@ local policies = {
   hub = { topology = "star", policy = "hub", window = 0.3 }, -- seconds: longer is cheaper, slower
   direct = { policy = "direct", window = 0, retry = 2 }, -- seconds until values are sent again
 }
-for _, options in pairs(policies) do
-  options.durable = node.has_disk -- stores each value before the reply
-end
 
 local policy = node.parameters(policies.hub, ...) -- or policies.direct
 

@@ -14,7 +14,7 @@
 -- as long needs a fifth of the messages. `hearsay new plain_rounds` has it in one file.
 --
 -- Survives partitions, pauses, and lost, repeated or reordered messages.
--- Without `durable`, a killed node loses the values that only it had.
+-- Without a disk, a killed node loses the values that only it had.
 --
 -- Change the word "star" to try another graph: "tree4", "grid", "ring", "random:4", a file such as
 -- "./links.txt", a table of neighbours, a function(ids), or "given" for the graph that Maelstrom
@@ -28,7 +28,6 @@ local policy = node.parameters({
   topology = "star", -- the graph: see above
   policy = "hub", -- lua/hearsay/gossip/hub.lua; or your own: hearsay new policy hub
   window = 1.5, -- seconds from round to round: longer is cheaper and slower
-  durable = node.has_disk, -- stores each value before the reply
 }, ...)
 
 local spread = gossip.start(policy)

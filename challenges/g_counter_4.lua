@@ -14,7 +14,7 @@
 --
 -- Cost: about n messages a window.
 -- Survives partitions, pauses, and lost, repeated or reordered messages.
--- Without `durable`, a killed node loses the adds of its last window, which it had not sent yet.
+-- Without a disk, a killed node loses the adds of its last window, which it had not sent yet.
 -- The others still have its old count. So the library gives each life of a node a new name.
 
 local durable = require "hearsay.durable"
@@ -26,22 +26,14 @@ local pn_counter = require "hearsay.crdt.pn_counter"
 local parameters = node.parameters({
   window = 1, -- seconds from one message of a node to the next: longer is cheaper, reads are older
   negative = false, -- whether deltas may be below 0, as in pn_counter.lua; fixed once it is stored
-  durable = node.has_disk, -- stores each add before the reply
 }, ...)
 
-local total = (parameters.negative and pn_counter or g_counter).new()
-local store = parameters.durable and durable.replica("counter.log", total)
-if not store then
-  durable.refuse_stored("counter.log")
-end
+local total = durable.keep("counter", (parameters.negative and pn_counter or g_counter).new())
 
-gossip.start(total, { window = parameters.window, durable = parameters.durable })
+gossip.start(total, { window = parameters.window })
 
 node.on("add", { delta = "integer" }, function(msg)
   local ok, err = total:add(msg.body.delta)
-  if ok and store then
-    store:save()
-  end
   return ok and { type = "add_ok" }, err
 end)
 

@@ -10,7 +10,7 @@
 --     {a, b}  merged with  {b, c}  is  {a, b, c}
 --
 -- Survives partitions, pauses, and lost, repeated or reordered messages.
--- Without `durable`, a killed node loses the elements that it had not sent yet. It gets the others
+-- Without a disk, a killed node loses the elements that it had not sent yet. It gets the others
 -- back.
 
 local durable = require "hearsay.durable"
@@ -20,19 +20,14 @@ local node = require "hearsay"
 
 local parameters = node.parameters({
   window = 1, -- seconds from one message of a node to the next: longer is cheaper, reads are older
-  durable = node.has_disk, -- stores each add before the reply
 }, ...)
 
-local set = g_set.new()
-local store = parameters.durable and durable.set("set.log", set.elements) or set
-if not parameters.durable then
-  durable.refuse_stored("set.log")
-end
+local set = durable.keep("set", g_set.new())
 
-gossip.start(set, { window = parameters.window, durable = parameters.durable })
+gossip.start(set, { window = parameters.window })
 
 node.on("add", { element = "any" }, function(msg)
-  store:add(msg.body.element)
+  set:add(msg.body.element)
   return { type = "add_ok" }
 end)
 

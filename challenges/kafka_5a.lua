@@ -5,25 +5,19 @@
 --     "k1":  0 a   1 b   2 c     a send gets offset 3; a poll from 1 returns b and c
 --                  ^ committed: a consumer has noted that it got this far
 --
--- Cost: no messages between nodes. With `durable`, each change waits for the disk.
--- Survives pauses. With `durable` it also survives kills, since clients see only what is synced.
+-- Cost: no messages between nodes. With a disk, each change waits for the disk.
+-- Survives pauses. With a disk it also survives kills, since clients see only what is synced.
 
-local durable = require "hearsay.durable"
 local kafka = require "hearsay.kafka"
 local node = require "hearsay"
 local synced_log = require "hearsay.synced_log"
 
 local parameters = node.parameters({
   most = 200, -- messages of a key in a poll
-  durable = node.has_disk, -- keeps the logs on disk
   keep = math.huge, -- committed messages of a key to keep; polls skip the older ones
 }, ...)
 
-local file = parameters.durable and "kafka.log" or nil
-if not file then
-  durable.refuse_stored("kafka.log")
-end
-local logs = synced_log.new { file = file, keep = parameters.keep }
+local logs = synced_log.new { name = "kafka", keep = parameters.keep }
 
 kafka.serve { -- checks the four requests, and replies with the results of these functions
   send = function(key, message) return logs:append(key, message) end,

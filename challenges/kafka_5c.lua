@@ -29,7 +29,7 @@ local parameters = node.parameters({
   window = 0.11, -- seconds from message to message: longer is cheaper, and polls lag more
 }, ...)
 
-assert(node.is_checked or not node.has_disk, "this script would give out offsets again after a "
+assert(node.is_checked or not node.has_folder, "this script would give out offsets again after a "
   .. "restart. On a real node with a disk, run challenges/variants/kafka_5c_durable.lua")
 
 local logs, clocks, place = log.new(), {}, {} -- by node id: its clock, and its i above

@@ -13,12 +13,12 @@
 --
 -- Survives partitions, pauses, and lost, repeated or reordered messages.
 -- It serves while a majority of the nodes can reach each other.
--- With `durable`, nodes may be killed and started again. Without it, a killed node forgets its
+-- With a disk, nodes may be killed and started again. Without one, a killed node forgets its
 -- votes and its log, so it hears from all others before it votes again. Never roll a disk back.
 
+local dict = require "hearsay.dict"
 local errors = require "hearsay.errors"
 local json = require "hearsay.json"
-local map = require "hearsay.raft.map"
 local nesting = require "hearsay.nesting"
 local node = require "hearsay"
 local raft = require "hearsay.raft"
@@ -30,13 +30,12 @@ local policy = node.parameters({
   deadline = 0.9, -- seconds until a request is given up, at least
   retry = 0.25, -- seconds until a request is forwarded again
   backlog = 8 << 20, -- max bytes of waiting requests; further ones get error 11
-  durable = node.has_disk, -- keeps the log on disk
   snapshot = 1000, -- entries after which a snapshot replaces them; more if the state is large
   limit = 32000, -- bytes of entries, or of a snapshot, in one message
 }, ...)
 node.worth_trying({ snapshot = { 3, 20 }, limit = { 100 } })
 
-local values = map.new() -- by the JSON text of the key, because 1, 1.0 and "1" are different keys
+local values = dict.new() -- by the JSON text of the key, because 1, 1.0 and "1" are different keys
 
 local function get(key)
   local value = values:get(key)
@@ -69,7 +68,7 @@ local group = raft.start {
   name = "lin-kv",
   apply = function(operation) return operations[operation[1]](table.unpack(operation, 2)) end,
   state = values,
-  window = policy.window, election = policy.election, durable = policy.durable,
+  window = policy.window, election = policy.election,
   gather = policy.gather, snapshot = policy.snapshot, limit = policy.limit,
   deadline = policy.deadline, retry = policy.retry, backlog = policy.backlog,
 }

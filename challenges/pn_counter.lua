@@ -17,22 +17,14 @@ local pn_counter = require "hearsay.crdt.pn_counter"
 
 local parameters = node.parameters({
   window = 1, -- seconds from one message of a node to the next: longer is cheaper, reads are older
-  durable = node.has_disk, -- stores each add before the reply
 }, ...)
 
-local total = pn_counter.new()
-local store = parameters.durable and durable.replica("counter.log", total)
-if not store then
-  durable.refuse_stored("counter.log")
-end
+local total = durable.keep("counter", pn_counter.new())
 
-gossip.start(total, { window = parameters.window, durable = parameters.durable })
+gossip.start(total, { window = parameters.window })
 
 node.on("add", { delta = "integer" }, function(msg)
   local ok, err = total:add(msg.body.delta)
-  if ok and store then
-    store:save()
-  end
   return ok and { type = "add_ok" }, err
 end)
 

@@ -17,10 +17,11 @@
 --
 -- Cost: 2 messages a window for up to 64 KiB of writes, and none when there are no writes.
 --
--- Survives loss, duplicates, reordering, pauses and partitions. A killed node loses its memory. The
--- other node sends it all that it knows; until then, clients of the killed node may read old
--- values. Writes that it had not sent yet are lost.
+-- Survives loss, duplicates, reordering, pauses and partitions. With a disk it also survives kills.
+-- Without one, a killed node loses the writes that it had not sent yet. The other node sends it all
+-- that it knows; until then, its clients may read old values.
 
+local durable = require "hearsay.durable"
 local node = require "hearsay"
 local outbox = require "hearsay.outbox"
 local registers = require "hearsay.registers"
@@ -30,7 +31,7 @@ local parameters = node.parameters({
   window = 0.1, -- seconds from message to message: longer is cheaper, and values arrive later
 }, ...)
 
-local values = registers.new() -- each write has a Lamport stamp, and the greater stamp wins
+local values = durable.keep("values", registers.new()) -- the write with the greater stamp wins
 
 local box = outbox.start {
   name = "replicate",

@@ -20,10 +20,11 @@
 -- Cost: about n(n-1) messages a window, and none when there are no writes. With three or more
 -- nodes, each write travels between every pair of them.
 --
--- Survives loss, duplicates, reordering, pauses and partitions. A killed node loses its memory. The
--- others send it all that they know; until then, its clients may read old values. Writes that it
--- had sent to nobody are lost.
+-- Survives loss, duplicates, reordering, pauses and partitions. With a disk it also survives kills.
+-- Without one, a killed node loses the writes that it had sent to nobody. The others send it all
+-- that they know; until then, its clients may read old values.
 
+local durable = require "hearsay.durable"
 local node = require "hearsay"
 local outbox = require "hearsay.outbox"
 local registers = require "hearsay.registers"
@@ -33,7 +34,7 @@ local parameters = node.parameters({
   window = 0.1, -- seconds from message to message: longer is cheaper, and values arrive later
 }, ...)
 
-local values = registers.new() -- each write has a Lamport stamp, and the greater stamp wins
+local values = durable.keep("values", registers.new()) -- the write with the greater stamp wins
 local box
 
 box = outbox.start {

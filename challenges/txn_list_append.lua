@@ -13,12 +13,12 @@
 -- Cost: a round trip from the leader to each other node, for all transactions of a window.
 -- Survives partitions, pauses, and lost, repeated or reordered messages.
 -- It serves while a majority of the nodes can reach each other.
--- With `durable`, nodes may be killed and started again. Without it, a killed node hears from all
+-- With a disk, nodes may be killed and started again. Without one, a killed node hears from all
 -- others before it votes again. Never roll a disk back.
 -- variants/txn_root_pointer.lua does the same with the service lin-kv.
 
+local dict = require "hearsay.dict"
 local json = require "hearsay.json"
-local map = require "hearsay.raft.map"
 local node = require "hearsay"
 local raft = require "hearsay.raft"
 local txn = require "hearsay.txn"
@@ -31,12 +31,11 @@ local policy = node.parameters({
   retry = 0.25, -- seconds until a transaction is forwarded again
   backlog = 8 << 20, -- max bytes of waiting transactions; further ones get error 11
   snapshot = 1000, -- entries after which a snapshot replaces them; more if the state is large
-  durable = node.has_disk, -- keeps the log on disk
 }, ...)
 
 local KINDS = { "r", "append" }
 
-local lists = map.new() -- by the JSON text of the key, because 1 and "1" are different keys
+local lists = dict.new() -- by the JSON text of the key, because 1 and "1" are different keys
 
 local function get(key)
   return lists:get(json.encode(key))
@@ -55,7 +54,7 @@ local group = raft.start {
   apply = run,
   state = lists,
   window = policy.window, election = policy.election, deadline = policy.deadline,
-  gather = policy.gather, durable = policy.durable, retry = policy.retry,
+  gather = policy.gather, retry = policy.retry,
   backlog = policy.backlog, snapshot = policy.snapshot,
 }
 

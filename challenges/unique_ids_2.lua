@@ -7,7 +7,7 @@
 --   counter   text: node id, a random number for this start of the node, a counter
 --   uuid7     RFC 9562: milliseconds and randomness; needs no node id
 --
--- Without `durable`, a flake can repeat if a node restarts on a clock that was set back to a time
+-- Without a disk, a flake can repeat if a node restarts on a clock that was set back to a time
 -- when it was already running. The other two kinds survive any clock.
 --
 --   ./node challenges/unique_ids_2.lua counter
@@ -21,13 +21,11 @@ local arguments = { ... }
 local kind = (arguments[1] or ""):find("^%w+$") and table.remove(arguments, 1) or "flake"
 local next_id = ids[kind] or error("expected flake, counter or uuid7, not " .. kind)
 
-local parameters = node.parameters({
-  durable = node.has_disk, -- stores a limit for the flakes
-}, table.unpack(arguments))
+node.parameters({}, table.unpack(arguments)) -- refuses any other argument
 
 -- All flakes so far are below a limit on the disk, and a restarted node continues above that limit.
 -- The limit is raised by a second at a time, so only one reply a second waits for the disk.
-if parameters.durable and kind == "flake" then
+if node.has_disk and kind == "flake" then
   local MILLISECOND = 1 << 22 -- adding this to a flake changes only its time
   local limits, lead
 

@@ -10,37 +10,35 @@ local durable = require "hearsay.durable"
 local gossip = require "hearsay.crdt.gossip"
 local json = require "hearsay.json"
 local map = require "hearsay.crdt.map"
+local nesting = require "hearsay.nesting"
 local node = require "hearsay"
 
-local carts = map.new()
-local disk = durable.replica("carts.log", carts)
+local carts = durable.keep("carts", map.new())
 gossip.start(carts)
 
-local function items_of(cart)
-  return carts:get(cart) or json.array()
+local function items_of(key)
+  return carts:get(key) or json.array()
 end
 
 node.on("add", { cart = "string", item = "any" }, function(msg)
   carts:add(msg.body.cart, msg.body.item)
-  disk:save()
   return { type = "add_ok" }
 end)
 
 node.on("remove", { cart = "string", item = "any" }, function(msg)
-  local had = carts:discard(msg.body.cart, msg.body.item)
-  disk:save()
-  return { type = "remove_ok", had = had }
+  return { type = "remove_ok", had = carts:discard(msg.body.cart, msg.body.item) }
 end)
 
-node.on("checkout", { cart = "string" }, function(msg)
-  disk:save() -- fails before the cart changes, if the disk is known to be full
-  local items = items_of(msg.body.cart)
-  carts:remove(msg.body.cart)
-  local is_saved, why = pcall(disk.save, disk)
-  if not is_saved then -- the removal may still reach the disk, so the client needs the items
-    return { type = "error", code = 13, text = tostring(why), items = items }
+-- Moves the items from the cart to an order, in one commit. A retry finds them there for a day.
+node.on("checkout", { cart = "string", order = "any" }, function(msg)
+  local order = json.encode({ msg.body.cart, msg.body.order }, true)
+  if not carts:has(order) then
+    local items = items_of(msg.body.cart)
+    nesting.check(items) -- refuses a cart that no reply can carry
+    carts:put(order, items, { ttl = 24 * 3600 })
+    carts:remove(msg.body.cart)
   end
-  return { type = "checkout_ok", items = items }
+  return { type = "checkout_ok", items = items_of(order) }
 end)
 
 node.on("read", { cart = "string" }, function(msg)

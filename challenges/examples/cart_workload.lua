@@ -1,5 +1,5 @@
 --- The workload of cart.lua. Each item is a number that is added once, to the cart that the number
--- selects. At the end every client reads every cart.
+-- selects, and so is each order. At the end every client reads every cart.
 --
 -- The checker demands:
 --   - a cart shows only items that were added to it
@@ -27,6 +27,12 @@ end
 ---@return table
 local function cart_request(cart)
   return { cart = cart }
+end
+
+---@param order integer
+---@return table
+local function checkout_request(order)
+  return { cart = cart_of(order), order = order }
 end
 
 ---@param op table
@@ -57,7 +63,7 @@ local function trace_items(history)
     if op.outcome ~= "ok" and op.outcome ~= "fail" then
       for item, trace in pairs(items) do
         trace.may_be_gone = trace.may_be_gone or op.f == "remove" and op.value == item
-          or op.f == "checkout" and op.value == cart_of(item)
+          or op.f == "checkout" and cart_of(op.value) == cart_of(item)
       end
     end
   end
@@ -68,11 +74,11 @@ end
 ---@param items table<integer, table>
 ---@param report fun(format: string, ...: any)
 local function check_shown(op, items, report)
+  local cart = op.f == "checkout" and cart_of(op.value) or op.value
   for _, item in ipairs(op.result) do
     local trace = items[item]
-    if not trace or cart_of(item) ~= op.value or trace.add.invoke_index > op.complete_index then
-      report("%s shows item %d in the cart of %s, to which nobody added it", op.node, item,
-        op.value)
+    if not trace or cart_of(item) ~= cart or trace.add.invoke_index > op.complete_index then
+      report("%s shows item %d in the cart of %s, to which nobody added it", op.node, item, cart)
     end
     for _, removal in ipairs(trace and trace.removals or {}) do
       if op.final or removal.node == op.node and removal.complete_index < op.invoke_index then
@@ -127,12 +133,12 @@ return {
   operations = {
     add = { value = schema.integer, request = item_request, reply = {} },
     remove = { value = schema.integer, request = item_request, reply = { had = schema.boolean } },
-    checkout = { value = schema.text, request = cart_request, reply = ITEMS },
+    checkout = { value = schema.integer, request = checkout_request, reply = ITEMS },
     read = { value = schema.text, request = cart_request, reply = ITEMS, is_read = true },
   },
 
   generator = function(_, random)
-    local last = 0
+    local last, orders = 0, 0
     return function()
       local choice, cart = random:upto(40), CARTS[random:upto(#CARTS)]
       if choice <= 20 or last == 0 then
@@ -140,8 +146,11 @@ return {
         return "add", last
       elseif choice <= 28 then
         return "remove", last + 1 - random:upto(math.min(last, RECENT))
+      elseif choice == 29 then
+        orders = orders + 1
+        return "checkout", orders
       end
-      return choice == 29 and "checkout" or "read", cart
+      return "read", cart
     end
   end,
 

@@ -7,7 +7,7 @@
 -- Cost: with push, up to four messages an add between each two nodes, and fewer when adds share
 -- requests. Adds and reads are answered at once.
 -- Weakness: every node keeps every add for ever. Merged states (challenges/g_counter_4.lua) need
--- one number a node. Without `durable`, a killed node loses the adds that it had not sent yet.
+-- one number a node. Without a disk, a killed node loses the adds that it had not sent yet.
 
 local gossip = require "hearsay.gossip"
 local ids = require "hearsay.ids"
@@ -16,7 +16,6 @@ local node = require "hearsay"
 
 local spread = gossip.start(node.parameters({
   policy = "push", timeout = 0.5, cap = 2, -- or hub, direct
-  durable = node.has_disk,
 }, ...))
 
 local sum, version = 0, 0 -- sum of the log up to a version

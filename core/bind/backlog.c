@@ -208,8 +208,10 @@ int bind_backlog(lua_State *L)
                                      {"finish", finish}, {"next", next},       {"take", take},
                                      {nullptr, nullptr}};
   static const luaL_Reg meta[] = {{"__gc", collect}, {nullptr, nullptr}};
-  static const luaL_Reg functions[] = {
-    {"new", new_backlog}, {"summarize", summarize}, {nullptr, nullptr}};
+  static const luaL_Reg functions[] = {{"merge", bind_merge_stored},
+                                       {"new", new_backlog},
+                                       {"summarize", summarize},
+                                       {nullptr, nullptr}};
   bind_new_type(L, BACKLOG_TYPE, meta, methods);
   luaL_newlib(L, functions);
   return 1;

@@ -1,47 +1,67 @@
-/* gate.c - the private module hearsay.gate, with which the library's stores use the output gate
- * (node/disk/gate.h). A store opens its log with `gate = false`, because only some of its changes must
- * hold messages back. */
+/* gate.c - the private module hearsay.gate, which connects the store of hearsay.durable to the
+ * output gate (node/disk/gate.h). */
 #include "node/disk/gate.h"
 
 #include "bind/bind.h"
-#include "node/disk/durable.h"
+#include "node/disk/reserve.h"
+#include "node/intake.h"
 
-/* before_send(fn): calls fn before each message of the node. It must not wait. */
-static int before_send(lua_State *L)
+/* open(logs, commit): see gate_store_open. */
+static int open_store(lua_State *L)
 {
-  luaL_checktype(L, 1, LUA_TFUNCTION);
-  lua_settop(L, 1);
-  gate_add_store(L);
+  struct durable *d = bind_check_disk(L, 1);
+  luaL_checktype(L, 2, LUA_TFUNCTION);
+  lua_settop(L, 2);
+  gate_store_open(L, d);
   return 0;
 }
 
-/* hold(logs): makes later messages wait until the present changes of the logs are synced. Returns
- * the position of the last change. */
-static int hold(lua_State *L)
+/* add_opaque(is_gated): says that the store has an object which does not report its changes. The
+ * store then commits after any task has run, and if `is_gated` before any message leaves. */
+static int add_opaque(lua_State *L)
 {
-  struct durable *d = bind_check_disk(L, 1);
-  gate_note_change(d);
-  lua_pushinteger(L, (lua_Integer)d->wal.last);
-  return 1;
+  struct gate_store *s = &node_of(L)->gate.store;
+  s->has_opaque = true;
+  s->is_polled |= lua_toboolean(L, 1) != 0;
+  return 0;
 }
 
-/* note_read(logs, position): see gate_note_read. Returns whether that position is synced. */
-static int note_read(lua_State *L)
+/* change(): call it before a change of the script. Raises error 11 if the disk cannot take it. */
+static int change(lua_State *L)
 {
-  struct durable *d = bind_check_disk(L, 1);
-  const uint64_t position = (uint64_t)luaL_checkinteger(L, 2);
-  gate_note_read(d, position);
-  lua_pushboolean(L, position <= d->wal.durable);
+  intake_check_disk(L);
+  gate_store_change(node_of(L));
+  return 0;
+}
+
+/* news(): see gate_store_news. */
+static int news(lua_State *L)
+{
+  gate_store_news(node_of(L));
+  return 0;
+}
+
+/* committed(has_own_change): see gate_store_committed. */
+static int committed(lua_State *L)
+{
+  if (node_of(L)->gate.store.log != nullptr)
+    gate_store_committed(node_of(L), lua_toboolean(L, 1));
+  return 0;
+}
+
+/* has_room(): whether the disk has more room than its reserve. */
+static int has_room(lua_State *L)
+{
+  lua_pushboolean(L, !reserve_is_reached(node_of(L)));
   return 1;
 }
 
 int bind_gate(lua_State *L)
 {
-  static const luaL_Reg functions[] = {{"before_send", before_send},
-                                       {"hold", hold},
-                                       {"note_read", note_read},
-                                       {"added_version", bind_added_version},
-                                       {nullptr, nullptr}};
+  static const luaL_Reg functions[] = {{"add_opaque", add_opaque},  {"change", change},
+                                       {"committed", committed},    {"has_room", has_room},
+                                       {"keep_set", bind_keep_set}, {"news", news},
+                                       {"open", open_store},        {nullptr, nullptr}};
   luaL_newlib(L, functions);
   return 1;
 }

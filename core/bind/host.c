@@ -7,6 +7,7 @@
  *
  * statements.c adds the library's statements, and log.c has `abandon_log`. */
 #include "bind/bind.h"
+#include "node/disk/recovery.h"
 #include "node/inspect/contents.h"
 #include "node/intake.h"
 #include "node/message.h"
@@ -97,21 +98,10 @@ static int has_opened_log(lua_State *L)
   return 1;
 }
 
-/* has_file(name): whether the node has that file. A folder that cannot be read has none. */
+/* has_file(name): see recovery_has_file. */
 static int has_file(lua_State *L)
 {
-  const struct node *n = node_of(L);
-  const struct platform *p = &n->platform;
-  const char *wanted = luaL_checkstring(L, 1);
-  struct bytes names = {};
-  struct error ignored;
-  bool is_found = false;
-  if (p->vtable->list != nullptr &&
-      p->vtable->list(p->ctx, bytes_slice(&n->id), &names, &ignored) == 0)
-    for (size_t at = 0; at < names.length && !is_found; at += strlen(names.data + at) + 1)
-      is_found = strcmp(names.data + at, wanted) == 0;
-  bytes_free(&names);
-  lua_pushboolean(L, is_found);
+  lua_pushboolean(L, recovery_has_file(node_of(L), bind_check_slice(L, 1)));
   return 1;
 }
 

@@ -64,14 +64,11 @@ struct durable *bind_check_disk(lua_State *L, int argument)
   return l->disk;
 }
 
-/* Returns the key at index 2, and tells the output gate that the task looks at that key. */
+/* Returns the key at index 2. */
 static struct slice check_key(lua_State *L)
 {
-  const struct logs *l = check(L);
-  const struct slice key = bind_check_slice(L, 2);
-  if (l->disk != nullptr && l->disk->node->gate.is_used)
-    gate_note_read(l->disk, log_key(l->log, key).last_change);
-  return key;
+  (void)check(L);
+  return bind_check_slice(L, 2);
 }
 
 /* Raises unless the key at index 2 is UTF-8, since no reply could name it. Only changes check
@@ -84,15 +81,6 @@ static void check_new_key(lua_State *L, struct slice key)
     luaL_argcheck(L, length > 0, 2, "expected a key in UTF-8, got other bytes");
     at += length;
   }
-}
-
-/* As check, for a method whose result depends on all keys. */
-static struct log *check_all_keys(lua_State *L)
-{
-  const struct logs *l = check(L);
-  if (l->disk != nullptr)
-    gate_note_read(l->disk, l->disk->wal.last);
-  return l->log;
 }
 
 static int64_t check_offset(lua_State *L, int argument)
@@ -239,6 +227,8 @@ static int commit(lua_State *L)
   int64_t offset = check_offset(L, 3);
   check_new_key(L, key);
   charge(L, l);
+  if (l->disk != nullptr && l->disk->is_gated)
+    intake_check_disk(L);
   task_note_effect(node_of(L));
   lua_pushinteger(L, changed(L, log_commit(check_open(L), key, offset)));
   return 1;
@@ -280,8 +270,7 @@ static struct entries_range find_entries(lua_State *L)
   static const char *const from_text = "expected the offset to read from, an integer from 0";
   static const char *const max_text = "expected how many entries at most, an integer from 0";
   static const char *const bytes_text = "expected how many bytes at most, an integer from 0";
-  const struct logs *l = check(L);
-  struct slice key = bind_check_slice(L, 2);
+  struct slice key = check_key(L);
   int64_t from = check_limit(L, 3, 0, from_text);
   luaL_argcheck(L, from >= 0, 3, from_text);
   int64_t max = check_limit(L, 4, INT64_MAX, max_text);
@@ -289,15 +278,7 @@ static struct entries_range find_entries(lua_State *L)
   int64_t below = check_limit(L, 5, INT64_MAX, "expected the offset to read up to, an integer");
   int64_t bytes = check_limit(L, 6, INT64_MAX, bytes_text);
   luaL_argcheck(L, bytes >= 0, 6, bytes_text);
-  const struct entries_range range =
-    find(L, key, (struct log_query){from, below, to_size(max), to_size(bytes)});
-  if (l->disk != nullptr && l->disk->node->gate.is_used) {
-    const struct log_key state = log_key(l->log, key);
-    const int is_unchanged =
-      state.unchanged_below > 0 && (range.count == 0 || range.next <= state.unchanged_below);
-    gate_note_read(l->disk, is_unchanged ? 0 : state.last_change);
-  }
-  return range;
+  return find(L, key, (struct log_query){from, below, to_size(max), to_size(bytes)});
 }
 
 /*** Reads entries of a key in the order of their offsets. Copies their text, and decodes it only
@@ -395,7 +376,7 @@ static int count(lua_State *L)
 static int keys(lua_State *L)
 {
   bind_no_more(L, "log:keys", 1);
-  const struct log *l = check_all_keys(L);
+  const struct log *l = check(L)->log;
   size_t key_count;
   struct slice *names;
   do { /* again if a finalizer has added a key meanwhile */
@@ -416,7 +397,7 @@ static int keys(lua_State *L)
 
 static int length(lua_State *L)
 {
-  lua_pushinteger(L, (lua_Integer)log_total(check_all_keys(L)));
+  lua_pushinteger(L, (lua_Integer)log_total(check(L)->log));
   return 1;
 }
 
@@ -444,7 +425,6 @@ static int wait_for_sync(lua_State *L, int status, lua_KContext records)
   struct logs *l = lua_touserdata(L, 1);
   struct error e;
   (void)status;
-  gate_note_read(l->disk, 0);
   if (l->disk->wal.durable < (uint64_t)records && durable_sync(l->disk, &e) != 0)
     return bind_push_result(L, -1, &e);
   if (l->disk->wal.durable >= (uint64_t)records)
@@ -460,7 +440,7 @@ static int wait_for_sync(lua_State *L, int status, lua_KContext records)
  * @treturn[1] boolean true
  * @treturn[2] nil
  * @treturn[2] string the fault of the disk. After a failed sync, all later ones fail too, as they do
- *   once the file is deleted or replaced. After a failed write the next sync tries again. On a full
+ *   once the file is replaced or cut. After a failed write the next sync tries again. On a full
  *   disk, the text says how many bytes to free
  * @raise as node.sleep */
 static int sync_log(lua_State *L)
@@ -471,8 +451,7 @@ static int sync_log(lua_State *L)
   if (l->disk == nullptr)
     return bind_push_result(L, 1, nullptr);
   (void)task_that_may_wait(L, "log:sync");
-  gate_note_script_sync(l->disk);
-  if (l->disk->wal.durable == l->disk->wal.last && wal_verify(&l->disk->wal, &e) < 0)
+  if (l->disk->wal.durable == l->disk->wal.last && durable_verify(l->disk, &e) != 0)
     return bind_push_result(L, -1, &e);
   return wait_for_sync(L, LUA_OK, (lua_KContext)l->disk->wal.last);
 }
@@ -524,8 +503,8 @@ static int size(lua_State *L)
 }
 
 /*** What log.open found in the file.
- * @treturn table `records`, the number of changes that it read back, and `cut_bytes`, the length of
- *   a torn write that it cut off */
+ * @treturn table `records`, the number of changes that it read back; `cut_bytes`, the length of a
+ *   torn write that it cut off; and after a salvage `dropped_bytes`, the length of the damage */
 static int recovered(lua_State *L)
 {
   bind_no_more(L, "log:recovered", 1);
@@ -538,6 +517,10 @@ static int recovered(lua_State *L)
   lua_setfield(L, -2, "records");
   lua_pushinteger(L, (lua_Integer)found.cut_bytes);
   lua_setfield(L, -2, "cut_bytes");
+  if (found.dropped_bytes > 0) {
+    lua_pushinteger(L, (lua_Integer)found.dropped_bytes);
+    lua_setfield(L, -2, "dropped_bytes");
+  }
   return 1;
 }
 
@@ -659,13 +642,15 @@ static int check_gate_option(lua_State *L)
  *
  * Changes are written at once. The node's *output gate* then holds back all its messages, including
  * replies, until the changes before them are synced. So a kill never undoes a change that anybody
- * has heard of. If the sync fails, as on a full disk, those replies become error 13 and other
- * messages are dropped. Handlers that only read synced entries still answer.
+ * has heard of. Changes that no message follows are synced within a quarter of a second, and when the
+ * node's input ends. While a sync fails, only errors leave the node: other replies become error 13,
+ * and other messages are dropped. If the disk fills up, clients' changes get error 11 before that
+ * happens, and reads go on.
  *
  * A log in an older format is converted. If a crash has torn the last write, its bytes move to
  * `<name>+cut1`, `<name>+cut2` and so on, and the node's log says so. You may delete those files.
  * If the disk has no room for either, the log opens for reading, and syncs fail until there is room.
- * An empty file opens as a new log, with a warning.
+ * If the file is deleted while it is open, the node writes it again at the next sync.
  * @tparam string name up to 200 letters, digits, '_', '.' and '-'
  * @tparam[opt] table options
  * @tparam[opt=true] boolean options.gate false lets messages leave at once. The script must then call
@@ -701,7 +686,8 @@ static int open_logs(lua_State *L)
     lua_pushlstring(L, e.text, damage_length);
     return count + 1;
   }
-  l->disk->is_gated = is_gated;
+  if (is_gated)
+    gate_add_log(l->disk);
   charge(L, l);
   return 1;
 }
@@ -720,7 +706,7 @@ static int close_if_open(lua_State *L, struct error *e)
 /*** Closes the file. The logs cannot be used afterwards. A variable with the attribute `<close>`
  * does this too. It first syncs the changes that the output gate would wait for, and that blocks the
  * node. With `gate = false` it does not sync.
- * @raise if that sync fails, unless the script has called `sync` for those changes */
+ * @raise if that sync fails */
 static int close_logs(lua_State *L)
 {
   bind_no_more(L, "log:close", 1);

@@ -16,6 +16,7 @@
 #include "store/seen.h"
 
 #include "bind/bind.h"
+#include "node/disk/gate.h"
 #include "node/intake.h"
 #include "script/lazy.h"
 
@@ -25,7 +26,8 @@ struct set {
   struct value_splice splice; /* must be first: a set can be part of a message */
   struct seen *seen;          /* NULL: it was collected */
   size_t charged;
-  size_t added_version; /* see bind_added_version */
+  bool is_kept;  /* by the store of hearsay.durable */
+  bool is_gated; /* messages wait for the values that the script adds */
   struct collection collection;
 };
 
@@ -82,6 +84,14 @@ static int add_value(lua_State *L, const struct set *s, int index, bool checks_i
   return result >= 0 ? result : luaL_error(L, "out of memory");
 }
 
+static void tell_store(lua_State *L, const struct set *s, bool is_own)
+{
+  if (is_own && s->is_gated)
+    gate_store_change(node_of(L));
+  else
+    gate_store_news(node_of(L));
+}
+
 /*** Adds a value. O(1).
  * @param value any JSON value
  * @treturn boolean true if it is new
@@ -94,16 +104,19 @@ static int add(lua_State *L)
   charge(L, s);
   intake_check(L);
   const int is_new = add_value(L, s, 2, true);
-  if (is_new)
-    s->added_version = seen_count(s->seen);
+  if (is_new && s->is_kept)
+    tell_store(L, s, true);
   lua_pushboolean(L, is_new);
   return 1;
 }
 
-int bind_added_version(lua_State *L)
+int bind_keep_set(lua_State *L)
 {
-  lua_pushinteger(L, (lua_Integer)check(L)->added_version);
-  return 1;
+  (void)bind_check_seen(L, 1);
+  struct set *s = lua_touserdata(L, 1);
+  s->is_kept = true;
+  s->is_gated = lua_toboolean(L, 2);
+  return 0;
 }
 
 /* Raises unless an argument is a list or a set. */
@@ -125,7 +138,7 @@ static void check_list(lua_State *L, int argument)
 }
 
 /* Adds the values of the list at an absolute index. Returns how many were new. */
-static lua_Integer add_all(lua_State *L, struct set *s, int list)
+static lua_Integer add_all(lua_State *L, struct set *s, int list, bool is_own)
 {
   const int top = lua_gettop(L);
   lua_Integer count = 0;
@@ -135,7 +148,8 @@ static lua_Integer add_all(lua_State *L, struct set *s, int list)
     lua_istable(L, list) ? lua_rawgeti : lua_geti;
   for (lua_Integer i = 1; get_item(L, list, i) != LUA_TNIL; i++) {
     if (add_value(L, s, top + 1, false)) {
-      count++;
+      if (count++ == 0 && s->is_kept)
+        tell_store(L, s, is_own);
       charge(L, s);
     }
     lua_settop(L, top);
@@ -144,13 +158,12 @@ static lua_Integer add_all(lua_State *L, struct set *s, int list)
   return count;
 }
 
-/* Whether the running task handles a peer's message that asks for no reply, such as gossip. The
- * origin of such values has stored them. */
-static int is_from_peer(const struct node *n)
+static int merge_as(lua_State *L, bool is_own)
 {
-  const struct task *t = n->current;
-  return t != nullptr && t->kind == TASK_MESSAGE && !t->message.msg_id.is_there &&
-         !task_serves_client(n);
+  struct set *s = lua_touserdata(L, 1);
+  intake_check(L);
+  lua_pushinteger(L, add_all(L, s, 2, is_own));
+  return 1;
 }
 
 /*** Adds the elements of an array, or of another set. O(length).
@@ -159,14 +172,14 @@ static int is_from_peer(const struct node *n)
 static int merge(lua_State *L)
 {
   bind_no_more(L, "seen:merge", 2);
-  struct set *s = check(L);
-  const struct node *n = node_of(L);
-  intake_check(L);
-  const lua_Integer count = add_all(L, s, 2);
-  if (count > 0 && n != nullptr && n->gate.is_used && !is_from_peer(n))
-    s->added_version = seen_count(s->seen);
-  lua_pushinteger(L, count);
-  return 1;
+  (void)check(L);
+  return merge_as(L, true);
+}
+
+int bind_merge_stored(lua_State *L)
+{
+  (void)bind_check_seen(L, 1);
+  return merge_as(L, false);
 }
 
 /*** Whether a value is in the set. O(1).
@@ -392,7 +405,7 @@ static int new_set(lua_State *L)
     collection_add(&node_of(L)->collections, &s->collection);
   charge(L, s);
   if (!lua_isnil(L, 1))
-    (void)add_all(L, s, 1);
+    (void)add_all(L, s, 1, true);
   return 1;
 }
 

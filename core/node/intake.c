@@ -1,5 +1,7 @@
 #include "node/intake.h"
 
+#include "node/disk/reserve.h"
+
 #include <lauxlib.h>
 
 enum {
@@ -50,6 +52,15 @@ static bool is_clients_request(const struct node *n, const struct task *t)
   return task_serves_client(n) && t->message.msg_id.is_there && !t->is_retried;
 }
 
+static void push_unavailable(lua_State *L, const char *why)
+{
+  state_require(L, "hearsay.codes");
+  lua_getfield(L, -1, "make");
+  lua_pushliteral(L, "temporarily_unavailable");
+  lua_pushstring(L, why);
+  lua_call(L, 2, 1);
+}
+
 static bool may_be_full(const struct node *n, lua_State *L)
 {
   return n->intake.is_forced_full ||
@@ -74,12 +85,23 @@ bool intake_push_refusal(lua_State *L)
   if (!may_be_full(n, L) || !is_full(n, L))
     return false;
   note_refusal(n);
-  state_require(L, "hearsay.codes");
-  lua_getfield(L, -1, "make");
-  lua_pushliteral(L, "temporarily_unavailable");
-  lua_pushliteral(L, "the node's memory has no room for new data");
-  lua_call(L, 2, 1);
+  push_unavailable(L, "the node's memory has no room for new data");
   return true;
+}
+
+void intake_check_disk(lua_State *L)
+{
+  struct node *n = node_of(L);
+  const struct task *t = n->current;
+  if (t == nullptr || t->may_add_data || !n->gate.is_used || !is_clients_request(n, t))
+    return;
+  if (reserve_is_reached(n))
+    push_unavailable(L, "the node's disk has no room for changes");
+  else if (n->gate.has_failed_sync)
+    push_unavailable(L, "the node cannot write to its disk");
+  else
+    return;
+  (void)lua_error(L);
 }
 
 void intake_check(lua_State *L)
@@ -90,5 +112,7 @@ void intake_check(lua_State *L)
     return;
   if (may_be_full(n, L) && is_clients_request(n, t) && intake_push_refusal(L))
     (void)lua_error(L);
+  if (n->gate.is_used)
+    intake_check_disk(L);
   t->may_add_data = 1;
 }

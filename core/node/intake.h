@@ -1,4 +1,4 @@
-/* intake.h - decides whether a node has the memory to take new data from a client.
+/* intake.h - decides whether a node has the memory and the disk to take new data from a client.
  *
  * --max-memory is a soft limit. While the live data exceeds it, the sets, the logs and the library
  * refuse a client's new data with error 11, before they have changed anything. All other work goes
@@ -38,5 +38,9 @@ void intake_check(lua_State *L);
 /* Returns whether the node would refuse even a small request. Call it between turns. May collect
  * garbage. */
 bool intake_is_full(struct node *n);
+
+/* The part of intake_check that concerns the disk (disk/reserve.h). Call it in a node, before a
+ * stored change that needs no memory, such as a removal. */
+void intake_check_disk(lua_State *L);
 
 #endif

@@ -20,12 +20,6 @@ int message_set_id(struct node *n, struct slice id)
   return bytes_append_slice(&n->id, id);
 }
 
-/* Only the messages of tasks wait at the gate. The host's own refusals depend on no data. */
-static int must_wait(const struct node *n)
-{
-  return gate_is_closed(&n->gate) && n->current != nullptr;
-}
-
 static int is_error(lua_State *L, int body)
 {
   const int found =
@@ -39,7 +33,7 @@ static int send_line(struct node *n, struct slice dest, int is_error_reply)
 {
   const struct slice line = bytes_slice(&n->out);
   const int result =
-    must_wait(n) ? gate_hold(n, dest, line, is_error_reply) : output_transmit(n, dest, line);
+    gate_must_hold(n) ? gate_hold(n, dest, line, is_error_reply) : output_transmit(n, dest, line);
   n->out.length = 0;
   bytes_trim(&n->out, KEPT_BYTES);
   return result;
@@ -82,9 +76,7 @@ int message_send(struct node *n, lua_State *L, struct slice dest, int body, stru
   if (!lua_istable(L, body))
     return error_set(e, "a body must be a table, not a %s", luaL_typename(L, body));
   task_note_effect(n);
-  if (n->gate.is_used && gate_collect(n, L, e) != 0)
-    return -1;
-  const int is_error_reply = must_wait(n) && is_error(L, body);
+  const int is_error_reply = gate_must_hold(n) && is_error(L, body);
   out->length = 0;
   int result = bytes_append_slice(out, bytes_slice(&n->head));
   if (result == 0)

@@ -73,6 +73,7 @@ struct file_vtable {
 struct file {
   const struct file_vtable *vtable;
   const char *path;   /* for a command that a person can run; NULL on a simulated disk */
+  bool is_deleted;    /* `verify` has found it without a name. It can still be read */
   size_t cache_bytes; /* how many of its newest bytes are worth a copy in memory */
 };
 

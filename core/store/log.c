@@ -15,8 +15,6 @@ struct key {
   struct places places;   /* with one */
   int64_t committed;      /* -1: none */
   int64_t start;
-  int64_t unchanged_below; /* see struct log_key */
-  uint64_t last_change;    /* see struct log_key */
   size_t length;
   char name[];
 };
@@ -219,17 +217,6 @@ ALWAYS_INLINE int apply(struct log *l, struct key *k, const struct log_record *r
   return result;
 }
 
-static void store_change(struct log *l, struct key *k, const struct log_record *r,
-                         struct place *place)
-{
-  int64_t lowest = r->offset;
-  if (r->kind != LOG_ENTRY)
-    lowest = r->kind == LOG_START ? 0 : INT64_MAX;
-  if (k->last_change <= *l->store->durable || lowest < k->unchanged_below)
-    k->unchanged_below = lowest;
-  k->last_change = l->store->write(l->store, r, place);
-}
-
 /* As apply, and in the store too. */
 ALWAYS_INLINE int change(struct log *l, struct key *k, enum log_kind kind, int64_t offset,
                          struct slice value)
@@ -242,7 +229,7 @@ ALWAYS_INLINE int change(struct log *l, struct key *k, enum log_kind kind, int64
   const struct log_record r = {kind, offset, name_of(k), value};
   const int result = apply(l, k, &r, &place);
   if (result == 1 && l->store != nullptr)
-    store_change(l, k, &r, place);
+    l->store->write(l->store, &r, place);
   if (result == 1 && l->changed != nullptr)
     l->changed(l->ctx);
   return result;
@@ -393,8 +380,6 @@ struct log_key log_key(const struct log *l, struct slice name)
     .committed = k->committed,
     .start = k->start,
     .count = count_of(k),
-    .unchanged_below = k->unchanged_below,
-    .last_change = k->last_change,
   };
 }
 

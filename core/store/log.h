@@ -71,17 +71,15 @@ struct log_store {
    * Returns 0, or -1 on out of memory. */
   int (*reserve)(struct log_store *self, size_t bytes);
 
-  /* Stores a change. An entry comes with its place, which gets the position. Returns a number for the change, which
-   * grows from 1. */
-  uint64_t (*write)(struct log_store *self, const struct log_record *r, struct place *place);
+  /* Stores a change. An entry comes with its place, which gets the position. */
+  void (*write)(struct log_store *self, const struct log_record *r, struct place *place);
 
   /* Finds the value of the first of `count` places. The others will be read next. The value is valid
    * until the next call of the store. Returns 0 or -1. */
   int (*read)(struct log_store *self, struct slice key, const struct place *places, size_t count,
               struct slice *value);
 
-  size_t max_bytes;        /* of the text of one read */
-  const uint64_t *durable; /* the number of the last change that is durable */
+  size_t max_bytes; /* of the text of one read */
 };
 
 /* Makes empty logs keep their values in a store. The functions of this section need one. */
@@ -109,9 +107,7 @@ struct log_key {
   int64_t last;      /* the highest offset, or start - 1 if it has no entries */
   int64_t committed; /* -1: none */
   int64_t start;
-  size_t count;            /* of its entries */
-  int64_t unchanged_below; /* the entries below this offset have no change that is not durable */
-  uint64_t last_change;    /* the store's number for its last change; 0 if there was none */
+  size_t count; /* of its entries */
 };
 
 struct log_key log_key(const struct log *l, struct slice name);

@@ -77,7 +77,8 @@ static int seal(struct wal *w, struct error *e)
 static int replace(struct wal *w, struct error *e)
 {
   struct file *file = w->rewrite.next.file;
-  if (copy(w, UINT64_MAX, ALL_RECORDS, e) != 0 || wal_verify(w, e) != 0 ||
+  if (copy(w, UINT64_MAX, ALL_RECORDS, e) != 0 ||
+      (!w->current.file->is_deleted && wal_verify(w, e) != 0) ||
       file->vtable->rename(file, w->name, e) != 0)
     return -1;
   wal_file_close(&w->current);

@@ -15,8 +15,7 @@ static int reserve(struct log_store *self, size_t bytes)
   return bytes_reserve(&w->current.tail, record_bytes);
 }
 
-static uint64_t write_change(struct log_store *self, const struct log_record *r,
-                             struct place *place)
+static void write_change(struct log_store *self, const struct log_record *r, struct place *place)
 {
   struct wal *w = (struct wal *)self;
   if (place != nullptr)
@@ -25,7 +24,6 @@ static uint64_t write_change(struct log_store *self, const struct log_record *r,
   w->last++;
   w->refusal.text[0] = '\0';
   (void)wal_file_write(&w->current, &w->refusal);
-  return w->last;
 }
 
 /* The bytes to read at once: those of the first place, and of the next ones while they are near. */
@@ -154,7 +152,7 @@ static void sync_done(struct file_sync *self, const char *why)
 void wal_init(struct wal *w, struct log *log, struct slice name, size_t max_bytes,
               void (*changed)(void *ctx), void *ctx)
 {
-  *w = (struct wal){.store = {reserve, write_change, read_value, max_bytes, &w->durable},
+  *w = (struct wal){.store = {reserve, write_change, read_value, max_bytes},
                     .log = log,
                     .name = name,
                     .rewrite.max_step_bytes = 1 << 20,

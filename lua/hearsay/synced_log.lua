@@ -1,6 +1,6 @@
 --- Logs whose readers see only what is on disk, so that a crash never loses data that was read.
 --
---     local logs = synced_log.new { file = "events.log" }
+--     local logs = synced_log.new { name = "events" }
 --
 --     node.on("record", { event = "any" }, function(msg)
 --       return { type = "record_ok", offset = logs:append("events", msg.body.event) }
@@ -25,13 +25,16 @@ local misuse = require "hearsay.internal.misuse"
 local node = require "hearsay"
 local take_options = require "hearsay.take_options"
 
-local OPTIONS = { file = { "string" }, keep = { "number", default = math.huge } }
+local OPTIONS = { file = { "string" }, name = { "string", default = "synced" },
+  keep = { "number", default = math.huge } }
 
 local UNOPENED = setmetatable({}, { __index = function()
   error("synced_log: the file opens at init, so use it in a handler or a later node.on_init", 3)
 end })
 
 local synced_log = {}
+
+local is_taken = {} ---@type table<string, true?> the names of the logs on disk
 
 ---@class hearsay.synced_log.Logs
 ---@field logs hearsay.log.log the underlying logs, which include the unsynced changes
@@ -45,18 +48,26 @@ local Logs = { __name = "hearsay.synced_log" }
 Logs.__index = Logs
 
 --- Creates the logs, and opens their file at init. Call it in the script's main part.
----@param options? { file: string?, keep: number? } without `file` the logs are in memory. With
----   `keep`, a commit drops all but the last `keep` committed entries of its key
+---@param options? { name: string?, file: string?, keep: number? } if `node.has_disk`, the logs are
+---   in the file NAME.log, by default synced.log, and otherwise in memory. `file` names a file that
+---   is used in any case. With `keep`, a commit drops all but the last `keep` committed entries of
+---   its key
 ---@return hearsay.synced_log.Logs
 function synced_log.new(options, ...)
   expect.no_more("synced_log.new", ...)
   local given = take_options("synced_log.new", OPTIONS, options or {})
-  local self = setmetatable({ logs = given.file and UNOPENED or log.new(), keep = given.keep,
+  local file = given.file or node.has_disk and given.name .. ".log"
+  local self = setmetatable({ logs = file and UNOPENED or log.new(), keep = given.keep,
     ends = {}, commits = {}, made_at = misuse.caller() }, Logs)
-  if given.file and node.id then
+  if file and node.id then
     error("synced_log.new: call it in the script's main part, since the file opens at init", 2)
-  elseif given.file then
-    node.on_init(function() self.logs = assert(log.open(given.file, { gate = false })) end)
+  elseif file and is_taken[file] then
+    error(("synced_log.new: other logs are in %s already. Give each a name"):format(file), 2)
+  elseif file then
+    is_taken[file] = true
+    node.on_init(function() self.logs = assert(log.open(file, { gate = false })) end)
+  elseif node.has_folder and not node.id then
+    require("hearsay.durable").refuse_stored(given.name .. ".log")
   end
   return self
 end

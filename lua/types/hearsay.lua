@@ -22,7 +22,8 @@
 ---core/bind/core.c implements the functions. lua/hearsay/init.lua adds checks of fields and
 ---parameters.
 ---@class hearsay
----@field has_disk boolean whether the node's files survive a restart: under `hearsay live node`, with `--data`, and in a simulation with `--disk`. It is the default of `durable` in the library and in our solutions
+---@field has_disk boolean whether the node's files survive a restart: under `hearsay live node`, with `--data`, and in a simulation with `--disk`. Any script takes the argument `durable=false` or `durable=true`, which sets this field. It is the default of `durable` in the library
+---@field has_folder boolean the same, whatever that argument says
 ---@field is_checked boolean whether a simulator checks node.claim and its relatives. Test it to skip arguments that are costly to compute
 ---@field id string the id of this node
 ---@field ids string[] the ids of all nodes

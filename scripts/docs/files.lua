@@ -13,14 +13,14 @@ local files = {}
 
 -- In the order in which a script meets them.
 local GROUPS = {
-  { title = "A node", "", "errors", "json", "seen", "ids", "log" },
+  { title = "A node", "", "errors", "json", "seen", "ids", "dict", "durable", "log" },
   { title = "Testing", "testing" },
   { title = "Spreading values", "gossip", "gossip.flood", "gossip.push", "gossip.batch",
     "gossip.hub", "gossip.direct", "gossip.push_pull", "gossip.anti_entropy", "gossip.plumtree",
     "gossip.rumor", "gossip.gossipsub", "gossip.link", "outbox", "topology", "membership", "swim" },
   { title = "Replicated data", "crdt", "crdt.g_set", "crdt.g_counter", "crdt.pn_counter",
     "crdt.lww_register", "crdt.or_set", "crdt.map", "crdt.gossip", "registers", "clock.lamport",
-    "clock.hybrid", "clock.version_vector", "durable", "synced_log" },
+    "clock.hybrid", "clock.version_vector", "synced_log" },
   { title = "Services and requests", "quorum", "kv", "tso", "kafka", "txn", "raft", "raft.map" },
   { title = "Retries, locks and order", "retry", "tasks", "scope", "sorted" },
   { title = "For the simulator", "sim.workloads", "sim.base.schema", "random" },
@@ -47,7 +47,7 @@ local WITHOUT_PAGE = "hearsay.kafka.recovery"
 
 -- These folders of lua/hearsay have only internal modules.
 local PRIVATE_FOLDERS = {
-  "crdt/map", "flow", "gossip/hub", "gossip/link", "internal", "outbox", "topology",
+  "crdt/map", "durable", "flow", "gossip/hub", "gossip/link", "internal", "outbox", "topology",
   "raft/guards", "raft/machine", "raft/protocol",
 }
 

@@ -20,25 +20,34 @@ describe("the example", function()
     end)
   end
 
-  it("cart loses no items in a checkout on a full disk", function()
-    local nodes = testing.start("challenges/examples/cart.lua", { nodes = 2, strict = false })
-    for i = 1, 600 do
-      assert(nodes:ask("n0", { type = "add", cart = "c" .. i, item = i }))
+  it("cart gives a retried checkout the same items, whenever the power fails", function()
+    local checkout = { type = "checkout", cart = "bob", order = 1 }
+    for ms = 0, 7 do
+      local nodes = testing.start("challenges/examples/cart.lua",
+        { disk = true, sync_time = 5, seed = ms + 1 })
+      assert(nodes:ask("n0", { type = "add", cart = "bob", item = "milk" }))
+      nodes:tell("n0", checkout)
+      nodes:run(ms / 1000)
+      nodes:restart("n0")
+      assert.same({ "milk" }, nodes:ask("n0", checkout).items)
+      assert(nodes:ask("n0", { type = "add", cart = "bob", item = "tea" }))
+      assert.same({ "milk" }, nodes:ask("n0", checkout).items)
+      assert.same({ "tea" }, nodes:ask("n0", { type = "read", cart = "bob" }).items)
     end
+  end)
+
+  it("cart keeps its items in a checkout on a full disk", function()
+    local nodes = testing.start("challenges/examples/cart.lua",
+      { nodes = 2, disk = true, strict = false })
     assert(nodes:ask("n0", { type = "add", cart = "bob", item = "milk" }))
     nodes:run(1)
     nodes.world:disk_rule("n0", "append", "full")
-    local failed = 0
-    repeat -- until the room that the log has reserved is used up
-      nodes:journal()
-      failed = failed + 1
-    until failed > 600 or not nodes:ask("n0", { type = "checkout", cart = "c" .. failed })
-    nodes:collect_journal() -- `ask` shows only an error's code and text
-    assert.matches(('"items":[%d]'):format(failed), table.concat(nodes.unread), 1, true)
-    assert.is_nil((nodes:ask("n0", { type = "checkout", cart = "bob" })))
+    local checkout = { type = "checkout", cart = "bob", order = 1 }
+    assert.equal(11, select(2, nodes:ask("n0", checkout)).code)
+    assert.same({ "milk" }, nodes:ask("n0", { type = "read", cart = "bob" }).items)
     nodes.world:disk_rule("n0", "append", "works")
     nodes:run(3)
-    assert.same({ "milk" }, nodes:ask("n1", { type = "checkout", cart = "bob" }).items)
+    assert.same({ "milk" }, nodes:ask("n1", checkout).items)
   end)
 
   it("registry answers a watch when an address comes at another node, and when it expires",

@@ -207,7 +207,7 @@ describe("durable 5c", function()
   end)
 
   for name, spoil in pairs({
-    ["an empty"] = function(nodes) nodes:file("n0", "kafka.log", "") end,
+    ["a deleted"] = function(nodes) nodes:file("n0", "kafka.log", false) end,
     ["a salvaged"] = function(nodes)
       nodes:file("n0", "kafka.log+salvage", (nodes:file("n0", "kafka.log"):gsub("two", "tw0")))
       nodes:file("n0", "kafka.log", false)
@@ -433,10 +433,11 @@ describe("the counter", function()
       local nodes = start("g_counter_4", { args = { durable = true, negative = not negative },
         strict = false })
       nodes:kill("n0")
-      nodes:file("n0", "counter.log", before:file("n0", "counter.log"))
+      nodes:file("n0", "hearsay.store", before:file("n0", "hearsay.store"))
       pcall(nodes.start, nodes, "n0")
-      assert.matches("counter.log has the state of another type", nodes.world:log("n0"))
-      assert.equal(before:file("n0", "counter.log"), nodes:file("n0", "counter.log"))
+      assert.matches('"counter" in hearsay.store has the state of another type',
+        nodes.world:log("n0"))
+      assert.equal(before:file("n0", "hearsay.store"), nodes:file("n0", "hearsay.store"))
     end
   end)
 end)
@@ -445,7 +446,9 @@ describe("nodes with different gossip policies", function()
   local function warnings(nodes, id)
     local found = {}
     for line in nodes.world:log(id):gmatch("[^\n]+") do
-      table.insert(found, line:match("runs the gossip policy (.-)%. They") or line)
+      if not line:find("look like a torn write", 1, true) then -- a restart may cut one
+        table.insert(found, line:match("runs the gossip policy (.-)%. They") or line)
+      end
     end
     return found
   end

@@ -223,9 +223,16 @@ describe("./node --data", function()
     assert.equal(5, entries(folder))
   end)
 
+  -- The bytes of a log without entries.
+  local function empty_log()
+    local folder = new_folder()
+    assert.is_true(run(folder, "return true"))
+    return shell.read(folder .. "/n1/test.log")
+  end
+
   it("keeps the mode, the owner and a symbolic link in a compaction and a conversion", function()
     local format_4 = "HEARSAY\n\4\0\0\0\xa2\x69\xbb\x14"
-    for _, content in ipairs({ "", format_4 }) do
+    for _, content in ipairs({ empty_log(), format_4 }) do
       local folder = new_folder()
       local link, target = folder .. "/n1/test.log", folder .. "/elsewhere/real"
       sh:run(("mkdir -p %s/n1 %s/elsewhere"):format(folder, folder))
@@ -243,9 +250,9 @@ describe("./node --data", function()
     end
   end)
 
-  it("fails each sync of a file that was deleted, replaced or overwritten #slow", function()
-    for command, why in pairs({ ["rm $f"] = "deleted", ["mv $f.old $f"] = "replaced",
-      ["mv $f $f.away"] = "deleted or moved", ["rm -r ${f%/*}"] = "deleted",
+  it("fails each sync of a file that was moved, replaced or overwritten #slow", function()
+    for command, why in pairs({ ["mv $f.old $f"] = "replaced",
+      ["mv $f $f.away"] = "deleted or moved",
       ["cp $f.old $f"] = "cut or overwritten", [": >$f"] = "cut or overwritten" }) do
       for _, next_step in ipairs({ "", 'logs:append("k", 3)', "assert(not logs:compact())" }) do
         assert.matches("cannot sync .*test.log: it was " .. why, run(new_folder(), ([[
@@ -258,6 +265,33 @@ describe("./node --data", function()
         ]]):format(command, next_step)))
       end
     end
+  end)
+
+  it("writes a deleted file again, at the next sync or at the end #slow", function()
+    for _, command in ipairs({ "rm $f", "rm -r ${f%/*}" }) do
+      for next_step, kept in pairs({ [""] = 1, ["assert(logs:sync())"] = 1,
+        ['logs:append("k", 2) assert(logs:sync())'] = 2 }) do
+        local folder = new_folder()
+        assert.is_true(run(folder, ([[
+          logs:append("k", 1) assert(logs:sync())
+          os.execute("f=" .. path .. "; %s")
+          %s
+          return true
+        ]]):format(command, next_step)))
+        assert.equal(kept, entries(folder), command .. " " .. next_step)
+      end
+    end
+  end)
+
+  it("syncs the changes that no message follows when its input ends", function()
+    local folder, script = new_folder(), sh:write("quiet.lua", [[
+      local node = require "hearsay"
+      local values = require("hearsay.durable").keep("values", require("hearsay.seen").new())
+      node.on("add", function() values:add(7) end)
+      node.on("read", function() return { type = "read_ok", values = values } end)]])
+    local command = ("./node --data %s %s"):format(quote(folder), script)
+    ask(command, { type = "add" })
+    assert.same({ 7 }, ask(command, { type = "read" })[2].values)
   end)
 
   it("syncs while its folder has another name, and compacts once that is back", function()
@@ -279,6 +313,7 @@ describe("./node --data", function()
   it("syncs a linked log that was compacted, while its folder has another name", function()
     local folder = new_folder()
     sh:run(("mkdir -p %s/n1; ln -s %s.real %s/n1/test.log"):format(folder, folder, folder))
+    shell.write(folder .. ".real", empty_log())
     assert.is_true(run(folder, ([[
       assert(logs:compact())
       assert(os.rename(%q, %q))

@@ -111,6 +111,33 @@ static void compact_if_due(struct durable *d, int may_block)
   d->lacks_room = need == COMPACTION_NO_ROOM;
 }
 
+/* If somebody has deleted the file, this writes it again from the open descriptor, which blocks. A
+ * file that has taken its place meanwhile is left alone. Returns whether it has written the log. */
+static bool write_again(struct durable *d)
+{
+  struct wal *w = &d->wal;
+  const struct slice name = bytes_slice(&d->name);
+  if (w->current.file == nullptr || !w->current.file->is_deleted ||
+      recovery_has_file(d->node, name))
+    return false;
+  rewrite_cancel(w);
+  struct file *f = recovery_file(d->node, name, "+new", &w->given_up);
+  if (f == nullptr || rewrite_now(w, f) != 0)
+    return false;
+  w->failure.text[0] = w->refusal.text[0] = '\0';
+  node_logf(d->node, "%.*s was deleted while the node had it open, so it is written again",
+            (int)name.length, name.data);
+  end_compaction(d);
+  disk_health_synced(d);
+  wake_tasks(d);
+  return true;
+}
+
+int durable_verify(struct durable *d, struct error *e)
+{
+  return wal_verify(&d->wal, e) >= 0 || write_again(d) ? 0 : -1;
+}
+
 /* --- changes and syncs ------------------------------------------------------------------ */
 
 int durable_sync(struct durable *d, struct error *e)
@@ -121,14 +148,14 @@ int durable_sync(struct durable *d, struct error *e)
   if (d->lacks_room) /* before the waiting changes take the room that somebody has made */
     compact_if_due(d, 0);
   gate_before_sync(d);
-  return wal_sync(&d->wal, &why) == 0 ? 0 : fail(d, why.text, e);
+  return wal_sync(&d->wal, &why) == 0 || write_again(d) ? 0 : fail(d, why.text, e);
 }
 
 /* Syncs all changes, and blocks the node until that is done. */
 static int sync_now(struct durable *d, struct error *e)
 {
   struct error why;
-  if (remove_obstacle(d, &why) != 0 || wal_sync_now(&d->wal, &why) != 0)
+  if (remove_obstacle(d, &why) != 0 || (wal_sync_now(&d->wal, &why) != 0 && !write_again(d)))
     return fail(d, why.text, e);
   disk_health_synced(d);
   return 0;
@@ -153,6 +180,7 @@ static void after_change(void *ctx)
 static void wake(void *ctx)
 {
   struct durable *d = ctx;
+  (void)write_again(d);
   if (d->is_compacting && d->wal.state == WAL_IDLE) {
     end_compaction(d);
     compact_if_due(d, 0); /* entries may have been dropped after they were copied */
@@ -183,6 +211,8 @@ int durable_open(struct durable *d, struct node *n, struct log *log, struct slic
 
 void durable_close(struct durable *d)
 {
+  struct error ignored;
+  (void)durable_verify(d, &ignored); /* the last chance for a deleted file */
   disk_health_closing(d);
   wal_close(&d->wal);
   error_set(&d->wal.failure, "%.*s is closed", (int)d->name.length, d->name.data);

@@ -18,6 +18,9 @@ void durable_close(struct durable *d);
  * The changes may be durable when it returns. */
 [[nodiscard]] int durable_sync(struct durable *d, struct error *e);
 
+/* As wal_verify, but it writes a deleted file again. Returns 0, or -1 with `e` filled. */
+[[nodiscard]] int durable_verify(struct durable *d, struct error *e);
+
 /* Starts a compaction: copies the log into a new file that will replace the old one. One also
  * starts by itself (store/compaction.h). Returns 0, or -1 with wal.given_up filled. */
 [[nodiscard]] int durable_rewrite(struct durable *d);

@@ -3,33 +3,33 @@
 #include "node/disk/durable_data.h"
 #include "node/output.h"
 #include "node/tasks/task_data.h"
+#include "script/watchdog.h"
 #include "wire/envelope.h"
 
 #include <lauxlib.h>
 
-enum { KEPT_BYTES = 1 << 20 };
+enum { KEPT_BYTES = 1 << 20, LATER_US = 250000 };
 
 #define NO_STAMP UINT64_MAX
 
 /* The header of a held message. The name of its receiver and its line follow. */
 struct header {
   uint64_t ticket;
-  int64_t msg_id;      /* which the message has if it is a request */
-  uint64_t stamp;      /* of the last change that the message may depend on */
-  uint64_t task_stamp; /* of the last unsynced change that its task has made or read */
+  int64_t msg_id; /* which the message has if it is a request */
+  uint64_t stamp; /* of the last change that the message may depend on */
   size_t dest_length, line_length;
-  uint8_t is_error, has_used_log;
-  uint8_t is_refused; /* a change that it may depend on was lost when its log was closed */
+  bool is_error;
+  bool is_refused; /* a change that it may depend on was lost when its log was closed */
 };
 
-/* The changes that cannot be synced at present. */
+/* The changes that cannot be stored at present. */
 struct failure {
   uint64_t first_stamp; /* of the oldest one, or NO_STAMP */
-  bool is_unattended;   /* whether the script has gone on without calling sync for one of them */
   struct error why;
 };
 
 static void pass_messages(struct waiter *self);
+static void sync_rest(struct waiter *self);
 
 static void wake_soon(struct node *n)
 {
@@ -40,51 +40,51 @@ static void wake_soon(struct node *n)
   heap_insert(&n->waiting, &g->waiter.item, n->now_us);
 }
 
+static void wake_later(struct node *n)
+{
+  struct waiter *later = &n->gate.later;
+  if (later->item.sequence != 0)
+    return;
+  later->wake = sync_rest;
+  heap_insert(&n->waiting, &later->item, n->now_us + LATER_US);
+}
+
+static void add_failure(struct failure *f, uint64_t stamp, const struct error *why)
+{
+  if (stamp < f->first_stamp)
+    *f = (struct failure){stamp, *why};
+}
+
 /* --- the logs ------------------------------------------------------------------------------ */
 
-void gate_note_change(struct durable *d)
+void gate_add_log(struct durable *d)
+{
+  d->is_gated = true;
+  d->node->gate.is_used = true;
+  d->node->gate.reserve.log = d;
+}
+
+static void hold_from(struct durable *d, uint64_t stamp)
 {
   struct gate *g = &d->node->gate;
   struct gated_log *log = &d->gated;
   if (d->wal.durable == d->wal.last)
     return;
-  g->is_used = g->has_used_log = log->is_fresh = true;
-  g->stamp++;
+  g->reserve.log = d;
   log->needed = d->wal.last;
   if (log->first_stamp == 0) {
-    log->first_stamp = g->stamp;
+    log->first_stamp = stamp;
     log->next = g->logs;
     g->logs = d;
   } else if (log->syncing != 0 && log->next_stamp == 0) {
-    log->next_stamp = g->stamp;
+    log->next_stamp = stamp;
   }
-  if (d->node->current != nullptr)
-    d->node->current->gate_stamp = g->stamp;
+  wake_later(d->node);
 }
 
-void gate_note_read(struct durable *d, uint64_t position)
+void gate_note_change(struct durable *d)
 {
-  struct node *n = d->node;
-  if (!n->gate.is_used || n->current == nullptr)
-    return;
-  n->gate.has_used_log = true;
-  if (position > d->wal.durable)
-    n->current->gate_stamp = n->gate.stamp;
-}
-
-void gate_note_script_sync(struct durable *d)
-{
-  d->gated.is_fresh = false;
-}
-
-void gate_end_step(struct gate *g)
-{
-  g->has_used_log = false;
-  for (struct durable *d = g->logs; d != nullptr; d = d->gated.next) {
-    if (d->gated.is_fresh)
-      d->gated.unattended = d->gated.needed;
-    d->gated.is_fresh = false;
-  }
+  hold_from(d, ++d->node->gate.stamp);
 }
 
 static void forget(struct durable *d)
@@ -94,6 +94,7 @@ static void forget(struct durable *d)
     link = &(*link)->gated.next;
   *link = d->gated.next;
   d->gated = (struct gated_log){};
+  d->node->gate.has_failed_sync &= d->node->gate.logs != nullptr;
 }
 
 void gate_before_sync(struct durable *d)
@@ -116,83 +117,172 @@ void gate_after_sync(struct durable *d)
   wake_soon(d->node);
 }
 
-static void add_failure(struct failure *f, const struct durable *d)
-{
-  if (d->gated.first_stamp < f->first_stamp)
-    f->first_stamp = d->gated.first_stamp;
-  f->is_unattended |= d->gated.is_fresh || d->gated.unattended > d->wal.durable;
-}
-
-/* The rule for a failed sync, which gate.h describes. */
-static bool may_leave(const struct header *h, const struct failure *f)
-{
-  if (h->stamp < f->first_stamp || h->is_error)
-    return true;
-  return h->task_stamp < f->first_stamp && (h->has_used_log || !f->is_unattended);
-}
-
 static size_t size_of(const struct header *h)
 {
   return sizeof *h + h->dest_length + h->line_length;
 }
 
-static void refuse_dependents(struct gate *g, const struct failure *f)
+static void refuse_from(struct gate *g, uint64_t stamp)
 {
   struct header h;
   for (size_t at = g->first; at < g->held.length; at += size_of(&h)) {
     memcpy(&h, g->held.data + at, sizeof h);
-    if (!may_leave(&h, f))
-      h.is_refused = 1;
+    h.is_refused |= h.stamp >= stamp;
     memcpy(g->held.data + at, &h, sizeof h);
   }
 }
 
 int gate_close_log(struct durable *d, struct error *e)
 {
-  struct failure f = {.first_stamp = NO_STAMP};
+  struct gate *g = &d->node->gate;
+  if (g->reserve.log == d)
+    g->reserve.log = g->store.log != d ? g->store.log : nullptr;
+  if (g->store.log == d)
+    g->store = (struct gate_store){};
   if (d->gated.first_stamp == 0)
     return 0;
-  if (d->sync_now(d, e) != 0) {
-    add_failure(&f, d);
-    refuse_dependents(&d->node->gate, &f);
-  }
+  const int result = d->sync_now(d, e);
+  if (result != 0)
+    refuse_from(g, d->gated.first_stamp);
   forget(d);
   wake_soon(d->node);
-  return f.is_unattended ? -1 : 0;
+  return result;
 }
 
-/* --- stores in Lua ------------------------------------------------------------------------- */
-
-void gate_add_store(lua_State *L)
+/* Starts a sync of each log that has a change up to `last_stamp`, and fills `f`. Returns the stamp
+ * of the oldest change that is worth waiting for, or NO_STAMP. */
+static uint64_t start_syncs(struct gate *g, uint64_t last_stamp, struct failure *f)
 {
-  struct gate *g = &node_of(L)->gate;
-  if (g->stores == 0) {
-    lua_newtable(L);
-    g->stores = luaL_ref(L, LUA_REGISTRYINDEX);
+  uint64_t first_stamp = NO_STAMP;
+  for (struct durable *d = g->logs, *next; d != nullptr; d = next) {
+    struct error e;
+    next = d->gated.next;
+    if (d->gated.first_stamp > last_stamp)
+      continue;
+    const int result = d->sync(d, &e);
+    gate_after_sync(d); /* a compaction or a conversion may have made the changes durable */
+    if (d->gated.first_stamp == 0)
+      continue;
+    if (result != 0) {
+      add_failure(f, d->gated.first_stamp, &e);
+      g->has_failed_sync = true;
+    } else {
+      durable_note_wait(d);
+      first_stamp = d->gated.first_stamp < first_stamp ? d->gated.first_stamp : first_stamp;
+    }
   }
-  lua_rawgeti(L, LUA_REGISTRYINDEX, g->stores); // function stores
-  lua_insert(L, -2);
-  lua_rawseti(L, -2, (lua_Integer)lua_rawlen(L, -2) + 1);
-  lua_pop(L, 1);
+  return first_stamp;
+}
+
+/* --- the store ----------------------------------------------------------------------------- */
+
+void gate_store_open(lua_State *L, struct durable *d)
+{
+  struct gate *g = &d->node->gate;
+  g->store.commit = luaL_ref(L, LUA_REGISTRYINDEX);
+  g->store.log = g->reserve.log = d;
   g->is_used = true;
 }
 
-int gate_collect(struct node *n, lua_State *L, struct error *e)
+void gate_store_news(struct node *n)
+{
+  if (n->gate.store.log == nullptr)
+    return; /* the store looks at each object when it loads it */
+  n->gate.store.has_news = true;
+  wake_later(n);
+}
+
+static void suspect_change(struct gate *g)
+{
+  if (g->store.stamp == 0)
+    g->store.stamp = ++g->stamp;
+}
+
+void gate_store_change(struct node *n)
+{
+  if (n->gate.store.log == nullptr)
+    return;
+  suspect_change(&n->gate);
+  n->gate.store.has_own_change = true;
+  gate_store_news(n);
+}
+
+void gate_store_committed(struct node *n, bool has_own_change)
 {
   struct gate *g = &n->gate;
-  int status = LUA_OK;
-  if (g->stores == 0 || g->is_collecting)
+  struct gate_store *s = &g->store;
+  if (has_own_change || s->has_own_change) {
+    suspect_change(g);
+    hold_from(s->log, s->stamp);
+  }
+  s->stamp = 0;
+  s->has_own_change = false;
+  s->failure.text[0] = '\0';
+  if (s->log->wal.durable < s->log->wal.last)
+    wake_later(n);
+}
+
+/* Lets the store commit. No task may be running. Returns 0, or -1 with the store's `failure` set. */
+static int commit(struct node *n, bool is_background)
+{
+  struct gate_store *s = &n->gate.store;
+  lua_rawgeti(n->L, LUA_REGISTRYINDEX, s->commit);
+  lua_pushboolean(n->L, is_background);
+  watchdog_begin(n->L, &n->limits);
+  const int status = lua_pcall(n->L, 1, 0, 0);
+  (void)watchdog_end();
+  if (status == LUA_OK)
     return 0;
-  g->is_collecting = true;
-  const int top = lua_gettop(L);
-  lua_rawgeti(L, LUA_REGISTRYINDEX, g->stores); // stores
-  for (lua_Integer i = 1; status == LUA_OK && lua_rawgeti(L, top + 1, i) != LUA_TNIL; i++)
-    status = lua_pcall(L, 0, 0, 0);
-  if (status != LUA_OK)
-    error_set(e, "cannot store the changes before it: %s", state_error_text(L, status));
-  lua_settop(L, top);
-  g->is_collecting = false;
-  return status == LUA_OK ? 0 : -1;
+  const bool is_known = s->failure.text[0] != '\0';
+  error_set(&s->failure, "cannot store a change: %s", state_error_text(n->L, status));
+  lua_pop(n->L, 1);
+  if (!is_known)
+    node_logf(n, "%s", s->failure.text);
+  return -1;
+}
+
+/* --- changes that no message follows ------------------------------------------------------- */
+
+/* Whether a log has changes that a later sync may still store. */
+static bool is_worth_a_sync(const struct durable *d)
+{
+  return d != nullptr && d->wal.durable < d->wal.last && d->wal.failure.text[0] == '\0';
+}
+
+static void sync_rest(struct waiter *self)
+{
+  struct node *n = (struct node *)((char *)self - offsetof(struct node, gate.later));
+  struct gate *g = &n->gate;
+  struct gate_store *s = &g->store;
+  struct failure f = {.first_stamp = NO_STAMP};
+  if (s->has_news)
+    s->has_news = commit(n, true) != 0;
+  (void)start_syncs(g, NO_STAMP, &f);
+  if (is_worth_a_sync(s->log) && s->log->gated.first_stamp == 0)
+    (void)s->log->sync(s->log, &f.why); /* a failure shows with the script's next change */
+  bool is_done = !s->has_news && !is_worth_a_sync(s->log);
+  for (const struct durable *d = g->logs; d != nullptr; d = d->gated.next)
+    is_done = is_done && !is_worth_a_sync(d);
+  if (!is_done)
+    wake_later(n);
+}
+
+static void flush_log(struct durable *d)
+{
+  struct error e;
+  if (d != nullptr && d->wal.durable < d->wal.last && d->sync_now(d, &e) != 0)
+    node_logf(d->node, "hearsay: warning the last changes are lost: %s", e.text);
+}
+
+void gate_flush(struct node *n)
+{
+  struct gate *g = &n->gate;
+  if (g->store.has_news)
+    (void)commit(n, true);
+  if (g->store.log != nullptr && g->store.log->gated.first_stamp == 0)
+    flush_log(g->store.log);
+  for (struct durable *d = g->logs; d != nullptr; d = d->gated.next)
+    flush_log(d);
 }
 
 /* --- the messages -------------------------------------------------------------------------- */
@@ -200,14 +290,14 @@ int gate_collect(struct node *n, lua_State *L, struct error *e)
 int gate_hold(struct node *n, struct slice dest, struct slice line, bool is_error)
 {
   struct gate *g = &n->gate;
+  if (g->store.is_polled)
+    suspect_change(g);
   const struct header h = {.ticket = g->tickets + 1,
                            .msg_id = n->next_msg_id,
                            .stamp = g->stamp,
-                           .task_stamp = n->current != nullptr ? n->current->gate_stamp : 0,
                            .dest_length = dest.length,
                            .line_length = line.length,
-                           .is_error = is_error,
-                           .has_used_log = g->has_used_log};
+                           .is_error = is_error};
   if (bytes_reserve(&g->held, size_of(&h)) != 0)
     return -1;
   (void)bytes_append(&g->held, &h, sizeof h);
@@ -220,39 +310,14 @@ int gate_hold(struct node *n, struct slice dest, struct slice line, bool is_erro
   return 0;
 }
 
-/* Starts the syncs that the held messages need, and fills `f`. Returns the stamp of the oldest
- * change that is worth waiting for, or NO_STAMP. */
-static uint64_t start_syncs(struct gate *g, struct failure *f)
-{
-  uint64_t first_stamp = NO_STAMP;
-  for (struct durable *d = g->logs, *next; d != nullptr; d = next) {
-    struct error e;
-    next = d->gated.next;
-    if (d->gated.first_stamp > g->held_stamp)
-      continue;
-    const int result = d->sync(d, &e);
-    gate_after_sync(d); /* a compaction or a conversion may have made the changes durable */
-    if (d->gated.first_stamp == 0)
-      continue;
-    if (result != 0) {
-      add_failure(f, d);
-      f->why = e;
-    } else {
-      durable_note_wait(d);
-      first_stamp = d->gated.first_stamp < first_stamp ? d->gated.first_stamp : first_stamp;
-    }
-  }
-  return first_stamp;
-}
-
 static void refuse(struct node *n, struct slice line, const struct failure *f)
 {
   struct envelope m = {};
   struct error ignored;
   const char *why = f->why.text[0] != '\0' ? f->why.text : "a closed log could not be synced";
-  if (!n->gate.is_failing)
+  if (!n->gate.has_warned)
     node_logf(n, "%s; replies that may depend on unsynced changes get error 13", why);
-  n->gate.is_failing = true;
+  n->gate.has_warned = true;
   line.length--; /* the newline */
   if (envelope_read(&m, line, &ignored) == 0 && m.is_reply &&
       (output_write_error(n, bytes_slice(&n->id), m.dest, m.in_reply_to, ERROR_CRASH,
@@ -278,7 +343,10 @@ static void pass_messages(struct waiter *self)
   struct gate *g = (struct gate *)self;
   struct node *n = (struct node *)((char *)g - offsetof(struct node, gate));
   struct failure f = {.first_stamp = NO_STAMP};
-  const uint64_t first_stamp = start_syncs(g, &f);
+  const uint64_t uncommitted = g->store.stamp;
+  if (uncommitted != 0 && uncommitted <= g->held_stamp && commit(n, false) != 0)
+    add_failure(&f, uncommitted, &g->store.failure);
+  const uint64_t first_stamp = start_syncs(g, g->held_stamp, &f);
   while (gate_held_bytes(g) > 0) {
     struct header h;
     memcpy(&h, g->held.data + g->first, sizeof h);
@@ -287,7 +355,7 @@ static void pass_messages(struct waiter *self)
     const struct slice dest = {g->held.data + g->first + sizeof h, h.dest_length};
     const struct slice line = {dest.data + dest.length, h.line_length};
     g->leaving = h.ticket;
-    if (h.is_refused || !may_leave(&h, &f))
+    if (!h.is_error && (h.is_refused || h.stamp >= f.first_stamp))
       refuse(n, line, &f);
     else if (output_transmit(n, dest, line) != 0)
       node_log(n, SLICE("out of memory: a message is lost"));
@@ -295,7 +363,7 @@ static void pass_messages(struct waiter *self)
     start_time_out(n, &h);
     g->first += size_of(&h);
   }
-  g->is_failing &= g->logs != nullptr;
+  g->has_warned &= g->logs != nullptr || g->store.stamp != 0;
   if (g->first >= g->held.length / 2) { /* so moving the rest takes amortised linear time */
     bytes_consume(&g->held, g->first);
     g->first = 0;
@@ -311,4 +379,5 @@ void gate_free(struct gate *g)
     forget(g->logs);
   bytes_free(&g->held);
   g->first = 0;
+  g->store = (struct gate_store){};
 }

@@ -2,22 +2,19 @@
  * disk.
  *
  * A script can pass data between its tasks in any variable, so a message may depend on every change
- * that was made before it. While a gated log has such a change that is not synced, the gate holds
- * the message, and starts a sync at the end of the turn. All changes of that turn share the sync.
- * Messages leave in the order in which the script has sent them.
+ * that was made before it. While a gated log or the store has such a change that is not synced, the
+ * gate holds the message, and starts a sync at the end of the turn. All changes of that turn share
+ * the sync. Messages leave in the order in which the script has sent them. Changes that no message
+ * follows are synced within a quarter of a second.
  *
- * If a sync fails, as on a full disk, a held message may still leave in these cases:
+ * If the sync fails, only error replies leave, since they acknowledge nothing. Any other reply
+ * becomes error 13, and any other message is dropped, as the network may drop it. The gate keeps
+ * trying the sync. A disk that fills up does not get that far: see reserve.h.
  *
- * - It is an error reply, which acknowledges nothing.
- * - Its task has neither made nor read an unsynced change of a log, and the script has called sync
- *   itself for each failed change. Such a script knows of the failure.
- * - Its task has neither made nor read an unsynced change, and has just read from a log on disk. So
- *   a full disk does not stop the reads of synced data.
+ * The gate commits the store's changes only between tasks. So the changes that a task makes between
+ * two waits are in one commit, even if it sends a message in between.
  *
- * Any other reply becomes error 13, and any other message is dropped, as the network may drop it.
- * The next message tries the sync again.
- *
- * A node that has no gated log pays only for the test of `is_used`. */
+ * A node that has neither pays only for the test of `is_used`. */
 #ifndef HEARSAY_NODE_DISK_GATE_H
 #define HEARSAY_NODE_DISK_GATE_H
 
@@ -27,37 +24,45 @@ struct durable;
 
 /* --- the logs ------------------------------------------------------------------------------ */
 
+/* Makes all changes of a log hold the gate. */
+void gate_add_log(struct durable *d);
+
 /* Makes later messages wait until all present changes of a log are synced. */
 void gate_note_change(struct durable *d);
-
-/* Notes that the running task has read data which is durable once the log is synced up to
- * `position`. */
-void gate_note_read(struct durable *d, uint64_t position);
-
-/* Notes that the running task has called sync for the log, and so will learn of a failure. */
-void gate_note_script_sync(struct durable *d);
 
 /* Call this before anybody starts a sync of the log, and when a sync or a compaction has ended. */
 void gate_before_sync(struct durable *d);
 void gate_after_sync(struct durable *d);
 
 /* Call this before a log is closed. If messages may depend on its changes, this syncs them, which
- * blocks the node. Returns 0; or -1 with `e` filled if that loses a change without the script's
- * knowledge. */
+ * blocks the node. Returns 0; or -1 with `e` filled if that loses a change. */
 [[nodiscard]] int gate_close_log(struct durable *d, struct error *e);
 
-/* Pops a function, which the gate then calls before each message. A store that keeps its data in
- * Lua uses that call to append its changes to its log. Raises. */
-void gate_add_store(lua_State *L);
+/* --- the store ----------------------------------------------------------------------------- */
+
+/* Pops the function that commits the store's changes to the log `d`. It gets true if no message
+ * waits for it, must not wait itself, and ends with gate_store_committed. Raises. */
+void gate_store_open(lua_State *L, struct durable *d);
+
+/* Notes a change of the script, which later messages wait for. */
+void gate_store_change(struct node *n);
+
+/* Notes a change that no message waits for, such as a value that a peer has stored already. */
+void gate_store_news(struct node *n);
+
+/* Notes that the store's log has all changes so far. `has_own_change` says that the commit has found
+ * a change of the script in an object that does not report its changes. */
+void gate_store_committed(struct node *n, bool has_own_change);
 
 /* --- the messages -------------------------------------------------------------------------- */
 
-/* Calls the functions of gate_add_store. Returns 0, or -1 with `e` filled. */
-[[nodiscard]] int gate_collect(struct node *n, lua_State *L, struct error *e);
-
-static inline bool gate_is_closed(const struct gate *g)
+/* Whether a message that the running task sends now must go to gate_hold. The host's own refusals
+ * depend on no data, and come from no task. */
+static inline bool gate_must_hold(const struct node *n)
 {
-  return g->is_used && (g->logs != nullptr || g->held.length > 0);
+  const struct gate *g = &n->gate;
+  return g->is_used && n->current != nullptr &&
+         (g->logs != nullptr || g->held.length > 0 || g->store.stamp != 0 || g->store.is_polled);
 }
 
 /* Holds a copy of a line, which ends in a newline. Returns 0, or -1 on out of memory. */
@@ -68,8 +73,8 @@ static inline size_t gate_held_bytes(const struct gate *g)
   return g->held.length - g->first;
 }
 
-/* Call this whenever a task waits or ends, if the gate `is_used`. */
-void gate_end_step(struct gate *g);
+/* Syncs all changes before the node ends, and logs a failure. This blocks. */
+void gate_flush(struct node *n);
 
 /* Drops the held messages, and forgets the logs. They can then be closed without a sync. */
 void gate_free(struct gate *g);

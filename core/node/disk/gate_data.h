@@ -1,8 +1,9 @@
-/* gate_data.h - the fields of a node's output gate (gate.h). Only gate.c changes them. */
+/* gate_data.h - the fields of a node's output gate (gate.h). Only this folder changes them. */
 #ifndef HEARSAY_NODE_DISK_GATE_DATA_H
 #define HEARSAY_NODE_DISK_GATE_DATA_H
 
 #include "base/bytes.h"
+#include "base/error.h"
 #include "node/tasks/waiter.h"
 
 #include <stdint.h>
@@ -18,28 +19,47 @@ struct gated_log {
 
   /* While a sync is under way: the position that it covers, and the stamp of the next change. */
   uint64_t syncing, next_stamp;
+};
 
-  bool is_fresh;       /* the running task has made a change, and has not called sync since */
-  uint64_t unattended; /* the position of the last change whose task went on without a sync */
+/* The node's store of objects (hearsay.durable), which keeps its changes in Lua until a commit. */
+struct gate_store {
+  struct durable *log;  /* null until the store is open */
+  int commit;           /* in the registry: the function that writes the changes to that log */
+  uint64_t stamp;       /* of the oldest change that messages wait for, and no commit has; or 0 */
+  bool has_own_change;  /* otherwise that change is only suspected, because of `is_polled` */
+  bool has_news;        /* there may be any change that no commit has */
+  bool has_opaque;      /* some object does not report its changes */
+  bool is_polled;       /* messages wait for such an object */
+  struct error failure; /* why the last commit has failed, or empty */
+};
+
+/* What reserve.c knows of the disk's free space. */
+struct reserve {
+  struct waiter recheck; /* must be first */
+  struct durable *log;   /* any log whose changes hold the gate, or null */
+  int64_t measured_us;
+  int64_t taken_bytes; /* the node's count at that time */
+  uint64_t room_bytes;
+  bool is_measured, is_reported;
 };
 
 /* A zeroed struct is an open gate. */
 struct gate {
   struct waiter waiter; /* must be first */
-  bool is_used;         /* whether a log or a store has ever asked for the gate */
+  struct waiter later;  /* syncs the changes that no message waits for */
+  bool is_used;         /* whether a log or the store has ever asked for the gate */
   struct durable *logs; /* the logs that have gated changes which are not synced */
   uint64_t stamp;       /* of the latest gated change */
+  bool has_failed_sync; /* one of those logs cannot be synced at present */
+  bool has_warned;      /* the node's log says why messages are refused */
+  struct gate_store store;
+  struct reserve reserve;
 
   struct bytes held;   /* the waiting messages, each with a header */
   size_t first;        /* the offset of the oldest header */
   uint64_t held_stamp; /* the stamp when the newest message was held */
   uint64_t tickets;    /* the number of messages that were ever held */
   uint64_t leaving;    /* the ticket of the held message that is being sent; else 0 */
-
-  int stores;         /* in the registry: the list of gate_add_store; 0 if there is none */
-  bool is_collecting; /* one of those functions is running */
-  bool has_used_log;  /* the running task has used a log on disk since it last waited */
-  bool is_failing;    /* a sync has failed, and the node's log says so */
 };
 
 #endif

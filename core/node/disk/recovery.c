@@ -45,6 +45,20 @@ struct file *recovery_file(struct node *n, struct slice name, const char *end, s
   return n->platform.vtable->open(n->platform.ctx, bytes_slice(&n->id), join(room, name, end), e);
 }
 
+bool recovery_has_file(const struct node *n, struct slice name)
+{
+  const struct platform *p = &n->platform;
+  struct bytes names = {};
+  struct error ignored;
+  bool is_found = false;
+  if (p->vtable->list != nullptr &&
+      p->vtable->list(p->ctx, bytes_slice(&n->id), &names, &ignored) == 0)
+    for (size_t at = 0; at < names.length && !is_found; at += strlen(names.data + at) + 1)
+      is_found = slice_equal(slice_of(names.data + at), name);
+  bytes_free(&names);
+  return is_found;
+}
+
 /* Removes a file. A leftover file does no harm, so a failure is only logged. */
 static int remove_file(struct recovery *r, const char *end)
 {
@@ -273,13 +287,7 @@ static int replace_mark(struct recovery *r, struct error *e)
     return -1;
   const int result = create(r, f, r->loaded.version == WAL_SEGMENTED ? mark : nullptr, e);
   mark->vtable->close(mark);
-  if (result == 0 && r->loaded.version != WAL_SEGMENTED && r->segment_count == 0)
-    node_logf(
-      r->node,
-      "%.*s: warning: the file is empty, so a new log begins. If it had data, stop the node "
-      "and see hearsay help backups",
-      (int)r->name.length, r->name.data);
-  else if (result == 0)
+  if (result == 0)
     report_conversion(r, WAL_SEGMENTED);
   return result;
 }
@@ -343,6 +351,7 @@ static int salvage(struct recovery *r, struct file *damaged, struct error *e)
   r->has_new = false;
   if (f != nullptr && wal_file_create(&r->wal->current, f, e) == 0 &&
       wal_salvage(damaged, &s, e) == 0) {
+    r->found->dropped_bytes = s.dropped_bytes;
     report_salvage(r, &s); /* warn before the rename, so that a kill cannot hide the warning */
     result = wal_publish(r->wal, e);
   }
@@ -409,6 +418,11 @@ static int recover(struct recovery *r, struct file *f, struct error *e)
 {
   const struct wal_found *loaded = &r->loaded;
   const int result = wal_load(r->wal, f, &r->loaded, e);
+  if (f->vtable->length(f) == 0 && r->segment_count == 0) {
+    r->loaded = (struct wal_found){}; /* there is nothing to salvage */
+    return error_set(e, "it is empty, so its data is gone. Restore a backup. Or delete the file, "
+                        "and the node starts with what its peers have");
+  }
   if (loaded->version == WAL_SEGMENTED || f->vtable->length(f) == 0 ||
       (loaded->version == 0 && loaded->is_damaged && r->segment_count > 0))
     return replace_mark(r, e);

@@ -16,12 +16,13 @@
  *
  * - Synced bytes are damaged or missing, or the format is newer. It refuses the log, and changes
  *   nothing.
- * - The file is empty. It begins a new log, with a warning.
+ * - The file is empty. A log never is, so it refuses that too.
  * - An invalid tail follows the synced bytes. It moves the tail to a NAME+cut file, and goes on.
  * - The disk has no room for that tail, or for converting format 3 or 4. It opens the log for
  *   reading. Changes wait in memory, and syncs fail until there is room.
  *
- * If the file is deleted or replaced later, all syncs fail until the log is opened again. If its
+ * If the file is deleted later, the node writes it again. If it is replaced, moved or cut, all syncs
+ * fail until the log is opened again. If its
  * folder is renamed, syncs go on, but compaction fails until the folder is back. */
 #ifndef HEARSAY_NODE_DISK_RECOVERY_H
 #define HEARSAY_NODE_DISK_RECOVERY_H
@@ -34,6 +35,7 @@
 struct recovered {
   uint64_t records;       /* the records that were read back */
   uint64_t cut_bytes;     /* the size of the torn tail that was cut off */
+  uint64_t dropped_bytes; /* the damaged bytes that a salvage has left out */
   uint64_t unsaved_bytes; /* the size of a torn tail that is not yet saved to NAME+cutN */
   size_t damage_length;   /* the length of an error's text before its advice on salvage */
 };
@@ -47,6 +49,9 @@ struct recovered {
 
 /* Tries again to make a read-only log writable. This blocks. */
 void recovery_resume(struct node *n, struct wal *w, struct recovered *found);
+
+/* Whether the node has a file of this name. A folder that cannot be read has none. */
+bool recovery_has_file(const struct node *n, struct slice name);
 
 /* Opens or creates the node's file whose name is `name` followed by the suffix `end`. Returns NULL
  * with `e` filled on failure. */

@@ -119,7 +119,6 @@ struct task *task_new(struct node *n, enum task_kind kind, lua_CFunction functio
   t->request_left_us = kind == TASK_MESSAGE ? LONG_JOB_US : 0;
   t->figure = nullptr;
   t->spawned_at = 0;
-  t->gate_stamp = 0;
   t->began_us = n->now_us;
   lua_pushcfunction(t->co, function);
   return t;
@@ -170,8 +169,8 @@ int task_run(struct task *t, int arguments, struct error *e)
   OBSERVER_NOTE(n, NODE_TASK_STOPS, .task = t);
   const char *run_away = watchdog_end();
   n->current = nullptr;
-  if (n->gate.is_used)
-    gate_end_step(&n->gate);
+  if (n->gate.store.has_opaque) /* the task may have changed it */
+    gate_store_news(n);
   if (run_away != nullptr) {
     error_set(&n->run_away, "%s", run_away);
     n->limits_reached++;

@@ -33,8 +33,7 @@ struct task {
   struct slice src;             /* its sender. The coroutine's stack keeps the text */
   struct figure *figure;        /* the statistics of that message's type; may be NULL */
   int64_t began_us;
-  uint64_t gate_ticket; /* of its request, while the gate holds that back; else 0 */
-  uint64_t gate_stamp;  /* of the last unsynced change that it has made or read; see gate.h */
+  uint64_t gate_ticket;        /* of its request, while the gate holds that back; else 0 */
   char spawned_in[LUA_IDSIZE]; /* the script's file in which the task was spawned */
   int spawned_at;              /* the line in that file; 0 unless the script has spawned it */
   struct task *next;           /* the next idle task */

@@ -360,6 +360,17 @@ static void close_file(struct file *file)
   free_if_removed(f);
 }
 
+/* A node that asks learns of a full disk as it would from a write. */
+static uint64_t room(struct file *file)
+{
+  const struct disk_file *f = disk_file(file);
+  update_space(f->disk);
+  if (!f->disk->volume.is_full)
+    return UINT64_MAX;
+  (void)report(f, DISK_APPEND, DISK_FULL);
+  return (uint64_t)f->disk->volume.free_blocks * VOLUME_PAGE;
+}
+
 static const struct file_vtable vtable = {
   .length = length_of,
   .read = read_at,
@@ -369,6 +380,7 @@ static const struct file_vtable vtable = {
   .sync = begin_sync,
   .flush = flush,
   .rename = rename_file,
+  .room = room,
   .close = close_file,
 };
 

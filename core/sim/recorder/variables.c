@@ -268,7 +268,8 @@ static void take_fields(struct search *s, const char *prefix, const char *const 
 static void take_globals(struct search *s)
 {
   static const char *const of_lua[] = {"arg", "_VERSION", nullptr};
-  static const char *const of_node[] = {"id", "ids", "peers", "is_checked", "has_disk", nullptr};
+  static const char *const of_node[] = {"id",       "ids",        "peers", "is_checked",
+                                        "has_disk", "has_folder", nullptr};
   lua_State *L = s->found->stack;
   lua_pushglobaltable(L);
   take_fields(s, "", of_lua);

@@ -17,7 +17,7 @@
 --
 -- Every node reads and changes its own copy without waiting. A node sees a change only together
 -- with all changes that its writer had seen (causal consistency). To keep the map on disk, give it
--- to `durable.replica`, and replies wait until its changes are there. A node without a disk starts
+-- to `durable.keep`, and replies wait until its changes are there. A node without a disk starts
 -- empty, and may show an older state than before its restart until it has caught up.
 --
 -- **Defaults.** Apply a default when you read, as with the theme above. Never write one at the
@@ -112,7 +112,6 @@ local updates = require "hearsay.crdt.map.updates"
 local change, now, refresh = updates.change, updates.now, updates.refresh
 local VALUE, COUNTER, SET = map_store.VALUE, map_store.COUNTER, map_store.SET
 local KIND_NAMES = { "a value", "a counter", "a set" }
-local READS_ALL = { keys = true, state = true, value = true } -- methods without a single key
 local MAX_COUNT = 1 << 53
 local MAX_TTL = 1e9 -- seconds
 local MAX_WARNINGS = 10
@@ -171,10 +170,6 @@ local function begin(self, method, key)
       type(key) == "string" and "other bytes" or type(key)), 3)
   end
   refresh(self)
-  local unsynced = self.disk and self.disk.unsynced
-  if unsynced then
-    unsynced:note_read(not READS_ALL[method] and key or nil)
-  end
 end
 
 ---@param method string
@@ -539,8 +534,8 @@ function Map:merge(state, surplus)
     return malformed("map", "a whole state", state)
   end
   intake.check_memory()
-  if self.disk and self.disk.unsynced then
-    self.disk.unsynced:note_change()
+  if self.disk then
+    self.disk.shelf:note_change()
   end
   return self:apply(state, now(self))
 end

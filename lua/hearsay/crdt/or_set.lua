@@ -81,7 +81,10 @@ function ORSet:add(...)
   intake.check_depth(element)
   intake.check_memory()
   local text = text_of(element)
-  replica.note_change(self)
+  local form = replica.note_change(self)
+  if form then
+    form:note_key(text)
+  end
   id = id or names.for_change(self.seen, self.seen.get, self.seen.counts)
   local number, err = self.seen:advance(id)
   if not number then
@@ -107,7 +110,10 @@ function ORSet:remove(element, surplus)
     error("or_set.remove: expected an element", 2)
   end
   local was_there = self:has(element)
-  replica.note_change(self)
+  local form = replica.note_change(self)
+  if form then
+    form:note_key(text_of(element))
+  end
   self.entries[text_of(element)] = nil
   if self["hearsay.changes"] then
     self["hearsay.changes"]:note(text_of(element), false, was_there)
@@ -207,6 +213,18 @@ local function keep(dots, others, seen_by_others, into)
   end
 end
 
+---@param dots table<string, integer>
+---@param others table<string, integer>
+---@return boolean # whether `others` has all these dots
+local function is_within(dots, others)
+  for id, number in pairs(dots) do
+    if others[id] ~= number then
+      return false
+    end
+  end
+  return true
+end
+
 --- Merges the adds and removes in another replica's state into this set.
 ---@param state table
 ---@return boolean? # whether the state has changed; nil on an error, which changes nothing
@@ -215,7 +233,7 @@ function ORSet:merge(state, surplus)
   if surplus ~= nil then
     expect.no_more("or_set:merge", surplus)
   end
-  replica.note_change(self)
+  local form = replica.note_change(self)
   local theirs, err = read_entries(state)
   if not theirs then
     expect.object(self, "merge")
@@ -232,6 +250,9 @@ function ORSet:merge(state, surplus)
     end
     if next(dots) then
       merged[text] = dots
+    end
+    if form and not (is_within(old, dots) and is_within(dots, old)) then
+      form:note_key(text)
     end
   end
   for text in pairs(ours) do

@@ -1,4 +1,4 @@
---- Names the replica that changes a CRDT, and tracks which state of a stored CRDT is on disk.
+--- Names the replica that changes a CRDT, and reports the changes of a stored one to the store.
 ---
 --- A restarted node has forgotten the numbers that it issued, but its peers still remember them. So
 --- each incarnation of a node, from one start to the next, is a separate replica with its own name.
@@ -10,17 +10,9 @@ local intake = require "hearsay.internal.intake"
 local malformed = require "hearsay.malformed"
 
 local replica = {
-  --- For each object that hearsay.durable stores, a function that returns the text of its last
-  --- synced state.
-  ---@type table<table, fun(): string>
-  synced_text = setmetatable({}, { __mode = "k" }),
-  --- For each object of the library that hearsay.durable stores, the number of its own changes.
-  --- Merges of states that are stored elsewhere do not count.
-  ---@type table<table, integer?>
-  own_changes = setmetatable({}, { __mode = "k" }),
-  --- The replicas and seen-sets that hearsay.durable stores.
-  ---@type table<any, true?>
-  is_stored = setmetatable({}, { __mode = "k" }),
+  --- The place in the store of each object that hearsay.durable stores.
+  ---@type table<any, hearsay.durable.shelf.Shelf?>
+  shelves = setmetatable({}, { __mode = "k" }),
 }
 
 local NAME_BITS = 48
@@ -57,26 +49,33 @@ function replica.life()
   return life
 end
 
---- Call this in each method that changes an object, also in `merge`. If the object is stored,
---- the node's messages then wait until the change is on disk.
+--- Call this in each method that changes an object, also in `merge`, before it changes anything. If
+--- the object is stored, the node's messages then wait until the change is on disk. Raises error 11
+--- if the disk cannot take a client's change.
 ---@param object table
+---@return hearsay.durable.keyed.Form? form if the object is stored key by key; tell it which keys
 function replica.note_change(object)
-  intake.note_effect()
-  local count = replica.own_changes[object]
-  if count then
-    replica.own_changes[object] = count + 1
+  local shelf = replica.shelves[object]
+  if shelf then
+    shelf:note_change()
   end
+  intake.note_effect()
+  return shelf and shelf.form.note_key and shelf.form --[[@as hearsay.durable.keyed.Form?]]
 end
+
+local Merging = { __close = function(self) self.shelf.is_merging_stored = false end }
 
 --- Merges a state that is already on a disk, so that no message waits for it. Returns as `merge`.
 ---@param object table
 ---@param state any
 ---@return boolean?, table?
 function replica.merge_stored(object, state)
-  local count = replica.own_changes[object]
-  local is_changed, err = object:merge(state)
-  replica.own_changes[object] = count
-  return is_changed, err
+  local shelf = replica.shelves[object]
+  local _ <close> = shelf and setmetatable({ shelf = shelf }, Merging)
+  if shelf then
+    shelf.is_merging_stored = true
+  end
+  return object:merge(state)
 end
 
 --- Whether the code runs in a node that has had its init. Only then can the library choose names.
@@ -163,17 +162,6 @@ function replica.name_and_delta(where, object, name, delta, surplus)
     error(select(2, malformed("add", "a delta, an integer", delta)), 0)
   end
   return name, delta
-end
-
---- Raises an error if hearsay.durable has not opened its log file yet, which it does at init. The
---- error points to the line of the script that called the method named by `where`.
----@param where string the method's name, for the error message
----@param logs hearsay.log.log?
-function replica.check_open(where, logs)
-  if not logs then
-    error(where .. ": its file is not open. Call hearsay.durable in the script's main part, and "
-      .. "before a node.on_init that uses it", 3)
-  end
 end
 
 return replica

@@ -114,12 +114,15 @@ function states.start(replica, name, peers)
   return self
 end
 
---- Captures the state to send in this gossip window (one round of sending). A durable replica sends
---- only the state that is synced to disk. Otherwise, after a restart, it could reuse numbers that
---- its peers have already seen.
+--- Captures the state to send in this gossip window (one round of sending). A stored replica must
+--- not send its own changes before they are on disk. Otherwise, after a restart, it could reuse
+--- numbers that its peers have already seen. The output gate sees to that, unless it is turned off.
 function States:begin_window()
-  local synced = replicas.synced_text[self.replica]
-  self.text = synced and synced() or json.encode(self.replica:state(), true)
+  local text, shelf = json.encode(self.replica:state(), true), replicas.shelves[self.replica]
+  if shelf and not shelf.is_gated and text ~= self.text then
+    shelf:hold_messages()
+  end
+  self.text = text
   self.windows = self.windows + 1
 end
 

@@ -53,7 +53,7 @@ end
 ---@param read fun(path: string): string?, string?
 ---@return string?
 function script_files.why_unread(script, args, read)
-  args = parameters.without_data(args)
+  args = parameters.without_hosts(args)
   local source = args[1] and read(script)
   if not source or source:find("...", 1, true) or source:find("%f[%w_]arg%f[^%w_]") then
     return nil

@@ -22,13 +22,14 @@ local PART = "on_init" -- the name under which the start reports the node's heal
 local running = coroutine.running
 
 ---@class hearsay.internal.startup
+---@field loads function[] load the objects of durable.keep
 ---@field on_init function[] the functions of node.on_init
 ---@field last_on_init function? runs after those
 ---@field takes_topology fun(): boolean hearsay.dispatch sets this, since it has the handlers
 ---@field unfinished_inits table<thread, integer?> the coroutines of those that have begun, and not
 ---   returned, each with its function's place in `on_init`
 ---@field has_id boolean whether the node has taken its `init`
-local startup = { on_init = {}, unfinished_inits = {}, has_id = false }
+local startup = { loads = {}, on_init = {}, unfinished_inits = {}, has_id = false }
 
 local has_failed, first_error = false, nil -- recording them needs no memory, which may be the cause
 local start_ended = node.condition()
@@ -103,10 +104,21 @@ local function call(place)
   startup.unfinished_inits[running()] = nil
 end
 
+-- Opening the store refuses data that the script does not keep, even if it keeps none.
+local function load_store()
+  require("hearsay.durable.store").open()
+  for _, load in ipairs(startup.loads) do
+    load()
+  end
+end
+
 -- Runs each function of on_init until it ends or waits, and then replies. Stops at a failure.
 ---@param msg table
 local function run_on_init(msg)
   startup.on_init[#startup.on_init + 1] = startup.last_on_init
+  if startup.loads[1] or host.has_file("hearsay.store") then
+    table.insert(startup.on_init, 1, load_store)
+  end
   for place in ipairs(startup.on_init) do
     host.spawn_next(function()
       if not has_failed then

@@ -28,13 +28,15 @@ function log.new() end
 ---
 ---Changes are written at once. The node's *output gate* then holds back all its messages, including
 ---replies, until the changes before them are synced. So a kill never undoes a change that anybody
----has heard of. If the sync fails, as on a full disk, those replies become error 13 and other
----messages are dropped. Handlers that only read synced entries still answer.
+---has heard of. Changes that no message follows are synced within a quarter of a second, and when the
+---node's input ends. While a sync fails, only errors leave the node: other replies become error 13,
+---and other messages are dropped. If the disk fills up, clients' changes get error 11 before that
+---happens, and reads go on.
 ---
 ---A log in an older format is converted. If a crash has torn the last write, its bytes move to
 ---`<name>+cut1`, `<name>+cut2` and so on, and the node's log says so. You may delete those files.
 ---If the disk has no room for either, the log opens for reading, and syncs fail until there is room.
----An empty file opens as a new log, with a warning.
+---If the file is deleted while it is open, the node writes it again at the next sync.
 ---
 ---Raises before init, and outside of a node
 ---@param name string up to 200 letters, digits, '_', '.' and '-'
@@ -138,7 +140,7 @@ function a_log:keys() end
 ---
 ---Raises as node.sleep
 ---@return boolean|nil # true
----@return string|nil # the fault of the disk. After a failed sync, all later ones fail too, as they do once the file is deleted or replaced. After a failed write the next sync tries again. On a full disk, the text says how many bytes to free
+---@return string|nil # the fault of the disk. After a failed sync, all later ones fail too, as they do once the file is replaced or cut. After a failed write the next sync tries again. On a full disk, the text says how many bytes to free
 function a_log:sync() end
 
 ---Writes a new file without dropped entries and old offsets, and waits until it is done. Other
@@ -156,14 +158,14 @@ function a_log:compact() end
 function a_log:size() end
 
 ---What log.open found in the file.
----@return table # `records`, the number of changes that it read back, and `cut_bytes`, the length of a torn write that it cut off
+---@return table # `records`, the number of changes that it read back; `cut_bytes`, the length of a torn write that it cut off; and after a salvage `dropped_bytes`, the length of the damage
 function a_log:recovered() end
 
 ---Closes the file. The logs cannot be used afterwards. A variable with the attribute `<close>`
 ---does this too. It first syncs the changes that the output gate would wait for, and that blocks the
 ---node. With `gate = false` it does not sync.
 ---
----Raises if that sync fails, unless the script has called `sync` for those changes
+---Raises if that sync fails
 function a_log:close() end
 
 return log

@@ -124,7 +124,7 @@
 ---
 ---Since `pairs` has no fixed order, real nodes ignore the order of keys, of list items, and of the
 ---words in a string (separated by spaces or `,;:|&=`). They do not notice an extra empty table,
----unless it is a value in a hearsay.raft.map. With a custom `state`, they also miss values that are
+---unless it is a value in a hearsay.dict. With a custom `state`, they also miss values that are
 ---swapped between the rows of a list, or within a string.
 ---
 ---A node reports, but never acts on, values that are only swapped between rows, or floats that
@@ -135,7 +135,7 @@
 ---
 ---**Large states.** A node handles no messages while it encodes the result of `save`. If that takes
 ---over half of `election`, it compares its state only once per snapshot. For more than a few
----megabytes, pass a `state`, which is saved in small parts. Use a hearsay.raft.map, or a custom
+---megabytes, pass a `state`, which is saved in small parts. Use a hearsay.dict, or a custom
 ---object with the same methods `parts`, `clear` and `add`. If you switch a script from `save` and
 ---`load` to a `state`, `add` receives the old snapshot as a single part.
 ---

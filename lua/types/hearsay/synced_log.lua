@@ -3,7 +3,7 @@
 
 ---Logs whose readers see only what is on disk, so that a crash never loses data that was read.
 ---
----    local logs = synced_log.new { file = "events.log" }
+---    local logs = synced_log.new { name = "events" }
 ---
 ---    node.on("record", { event = "any" }, function(msg)
 ---      return { type = "record_ok", offset = logs:append("events", msg.body.event) }
@@ -21,7 +21,7 @@
 local synced_log = {}
 
 ---Creates the logs, and opens their file at init. Call it in the script's main part.
----@param options? { file: string?, keep: number? } without `file` the logs are in memory. With `keep`, a commit drops all but the last `keep` committed entries of its key
+---@param options? { name: string?, file: string?, keep: number? } if `node.has_disk`, the logs are in the file NAME.log, by default synced.log, and otherwise in memory. `file` names a file that is used in any case. With `keep`, a commit drops all but the last `keep` committed entries of its key
 ---@return hearsay.synced_log.Logs
 function synced_log.new(options) end
 

@@ -54,7 +54,8 @@ TEST_WITH(messages_wait_for_the_changes_before_them_and_keep_their_order, struct
   assert_nothing_sent(&b->f);
   end_sync(b);
   assert_reply(&b->f, "\"type\":\"ok\",\"in_reply_to\":4");
-  assert_false(gate_is_closed(&b->f.node->gate));
+  assert_null(b->f.node->gate.logs);
+  assert_int_equal(gate_held_bytes(&b->f.node->gate), 0);
 }
 
 TEST_WITH(the_time_out_of_a_request_starts_when_it_leaves, struct fixture *b)

@@ -322,12 +322,9 @@ TEST_WITH(other_files_are_not_salvaged, struct fixture *x)
   assert_refused(&x->r, &x->files, "it is not a log");
 }
 
-TEST_WITH(an_empty_file_is_a_new_log, struct fixture *x)
+TEST_WITH(an_empty_file_is_refused, struct fixture *x)
 {
-  assert_opens(x, 0);
-  assert_logged(&x->r.node, "log: warning: the file is empty, so a new log begins. If it had data, "
-                            "stop the node and see hearsay help backups");
-  assert_survives_each_step(&x->r, &x->files, 0);
+  assert_refused(&x->r, &x->files, "it is empty, so its data is gone. Restore a backup");
 }
 
 TEST_WITH(each_torn_tail_gets_its_own_file, struct fixture *x)

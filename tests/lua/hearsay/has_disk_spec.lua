@@ -9,9 +9,13 @@ local talk = dofile("tests/helpers/talk.lua")(sh)
 
 local BROADCAST = { { type = "broadcast", message = 7 }, { type = "read" }, "messages", { 7 } }
 local COUNTER = { { type = "add", delta = 7 }, { type = "read" }, "value", 7 }
+local REGISTER = { { type = "txn", txn = { { "w", 1, 7 } } },
+  { type = "txn", txn = { { "r", 1, json.null } } }, "txn", { { "r", 1, 7 } } }
 
 -- For each solution: a write, a read, and the field and the value that the read must return.
 local SOLUTIONS = {
+  broadcast_3a = BROADCAST, broadcast_3b = BROADCAST, broadcast_3c = BROADCAST,
+  txn_6a = REGISTER, txn_6b = REGISTER, txn_6c = REGISTER,
   broadcast_3d = BROADCAST, broadcast_3e = BROADCAST, g_counter_4 = COUNTER, pn_counter = COUNTER,
   g_set = { { type = "add", element = 7 }, { type = "read" }, "value", { 7 } },
   kafka_5a = { { type = "send", key = "k", msg = 7 }, { type = "poll", offsets = { k = 0 } },
@@ -39,12 +43,13 @@ for name, case in pairs(SOLUTIONS) do
       local function answer_to_init(words)
         local input = json.encode({ src = "c0", dest = "n0",
           body = { type = "init", msg_id = 1, node_id = "n0", node_ids = { "n0" } } }) .. "\n"
+          .. json.encode({ src = "c0", dest = "n0", body = write }) .. "\n"
         return json.decode(sh:run(("./node --data %s %s %s"):format(sh:path(name), path, words),
-          { input = input }).out).body
+          { input = input }).out:match("[^\n]+")).body
       end
       assert.equal("init_ok", answer_to_init("durable=false").type)
       assert.equal("init_ok", answer_to_init("").type)
-      assert.matches("has stored data in %S+.log, but `durable` is off",
+      assert.matches("has stored data in .*, but `durable` is off",
         answer_to_init("durable=false").text)
     end)
   end)
@@ -69,6 +74,26 @@ describe("node.has_disk", function()
     local ran = sh:run("HEARSAY_DATA=" .. sh:path("data") .. " ./node challenges/kafka_5c.lua")
     assert.matches("run challenges/variants/kafka_5c_durable.lua", ran.err, 1, true)
     assert.are_not.equal(0, ran.status)
+    ran = sh:run("./node --data " .. sh:path("data") .. " challenges/kafka_5c.lua durable=false")
+    assert.matches("run challenges/variants/kafka_5c_durable.lua", ran.err, 1, true)
+  end)
+
+  it("follows the argument durable, which no script needs to declare", function()
+    local path = sh:write("declares.lua", script .. " node.parameters({ window = 1 }, ...)")
+    for _, is_on in ipairs({ true, false }) do
+      local nodes = testing.start(path, { disk = not is_on, args = { durable = is_on } })
+      assert.equal(is_on, nodes:ask("n0", { type = "echo" }).echo)
+    end
+  end)
+
+  it("makes synced_log store logs that have no name", function()
+    local nodes = testing.start(sh:write("unnamed.lua", [[
+      local logs = require("hearsay.synced_log").new()
+      require("hearsay").on("add", function() return { type = "ok", at = logs:append("k", 1) } end)
+    ]]), { disk = true })
+    assert.equal(0, nodes:ask("n0", { type = "add" }).at)
+    nodes:restart("n0")
+    assert.equal(1, nodes:ask("n0", { type = "add" }).at)
   end)
 end)
 

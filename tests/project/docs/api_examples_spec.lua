@@ -127,7 +127,7 @@ describe("the reference", function()
 
   local function run_in_nodes(text, case)
     local nodes = testing.start(sh:write("example.lua", script_of(text, case)),
-      { nodes = 3, latency = 5, strict = true })
+      { nodes = 3, latency = 5, strict = true, disk = case.disk })
     for _, life in ipairs({ "life 1", "life 2" }) do
       local reply, err = nodes:ask("n0", request_of(case, life))
       assert.equal((case.reply or {}).code, err and err.code, err and err.text)

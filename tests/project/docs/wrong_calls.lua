@@ -54,6 +54,7 @@ local BEFORE_OPTIONS = {
   ["hearsay.crdt.map.increment"] = named_map,
   ["hearsay.crdt.map.add"] = named_map,
   ["hearsay.crdt.gossip.start"] = function() return new("crdt.g_set") end,
+  ["hearsay.durable.keep"] = function() return "file", new("crdt.g_set") end,
   ["hearsay.durable.replica"] = function() return "file", new("crdt.g_set") end,
   ["hearsay.quorum.ask"] = function() return { "n1" }, { type = "ping" } end,
   ["hearsay.kv.with"] = function() return require("hearsay.kv").lin end,
@@ -96,8 +97,7 @@ local function check_all(is_node)
     local is_of_simulator = module.name:find("^sim%.") or module.name == "hearsay.testing"
       or module.name == "hearsay.random" or module.name == "hearsay.world"
     for _, item in ipairs(module.items) do
-      if item.kind == "function" and is_node == not is_of_simulator
-        and module.name ~= "hearsay.durable" then
+      if item.kind == "function" and is_node == not is_of_simulator then
         check(result.faults, module.name, item)
         result.checked = result.checked + 1
       end

@@ -4,6 +4,7 @@
 --- nodes would conclude that the entry was removed, and delete their copies.
 
 local map_delta = require "hearsay.crdt.map.delta"
+local map_log = require "hearsay.crdt.map.log"
 local node = require "hearsay"
 
 -- A wall clock that is ahead or behind by at most this many seconds is not corrected. A slow
@@ -31,10 +32,10 @@ Recovery.__hearsay_data = false
 local map_recovery = {}
 
 ---@param self hearsay.crdt.map.recovery.Recovery
----@param log hearsay.crdt.map.log.Log
+---@param source hearsay.durable.Source
 ---@param record hearsay.crdt.map.log.Record
 ---@return integer bytes the total size of the record's chunks
-local function load_record(self, log, record)
+local function load_record(self, source, record)
   local store, estimates, bytes = self.store, self.estimates, 0
   -- The downtime is clamped to 0, so that a wall clock that has gone back cannot extend an entry's
   -- time to live.
@@ -58,14 +59,14 @@ local function load_record(self, log, record)
     end
   end
   if not map_delta.check(record.delta) or not map_delta.fits(store, record.delta) then
-    log:refuse("has a change of a map that does not fit the earlier ones")
+    map_log.refuse(source.name, "has a change of a map that does not fit the earlier ones")
   end
   local function chunk_at(place)
     local offset = record.chunks[place]
     if not offset then
       return nil
     end
-    local chunk, length = log:read_chunk(offset)
+    local chunk, length = map_log.read_chunk(source, offset)
     bytes = bytes + length
     return chunk
   end
@@ -76,11 +77,11 @@ end
 
 --- Loads the log into an empty store. Raises if part of the log is missing.
 ---@param store hearsay.crdt.map.store.Store
----@param log hearsay.crdt.map.log.Log
+---@param source hearsay.durable.Source
 ---@param on_record fun(record: hearsay.crdt.map.log.Record, bytes: integer) is called after each
 ---   record has been loaded
 ---@return hearsay.crdt.map.recovery.Recovery? # nil if there are no deadlines to correct
-function map_recovery.load(store, log, on_record)
+function map_recovery.load(store, source, on_record)
   local self = setmetatable({ store = store, estimates = setmetatable({}, { __mode = "k" }),
     hidden = {}, loaded_at = node.now(), loaded_wall = node.wall_time() }, Recovery)
   -- Disable conflict warnings during the load. A cell that has expired, but is not deleted yet,
@@ -88,7 +89,9 @@ function map_recovery.load(store, log, on_record)
   local on_conflict = store.on_conflict
   local before_change = store.before_change
   store.on_conflict, store.before_change = nil, nil
-  log:replay(function(record, bytes) on_record(record, bytes + load_record(self, log, record)) end)
+  map_log.replay(source, function(record, bytes)
+    on_record(record, bytes + load_record(self, source, record))
+  end)
   local has_deadlines = store.deadlines.live > 0
   function store.on_expiry(cell)
     self.hidden[cell] = true

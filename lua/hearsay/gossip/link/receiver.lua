@@ -51,7 +51,7 @@ end
 ---@return integer
 local function merge(link, values, has_turn)
   local whole, is_one_set = link.group.whole, link.group.mode == "one_set"
-  local before, count = #whole, whole:merge(values)
+  local before, count = #whole, backlog.merge(whole, values)
   if is_one_set then
     link:skip(before)
   end

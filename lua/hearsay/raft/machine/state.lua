@@ -6,7 +6,7 @@ local host = require "hearsay.host"
 local hashes = require "hearsay.raft.machine.hashes"
 local json = require "hearsay.json"
 local long_json = require "hearsay.internal.long_json"
-local map = require "hearsay.raft.map"
+local map = require "hearsay.dict"
 local shortage = require "hearsay.raft.machine.shortage"
 
 -- A raft.map with fewer bytes than this is always saved as a single part, whatever the order of its

@@ -20,7 +20,7 @@
 ---
 ---Every node reads and changes its own copy without waiting. A node sees a change only together
 ---with all changes that its writer had seen (causal consistency). To keep the map on disk, give it
----to `durable.replica`, and replies wait until its changes are there. A node without a disk starts
+---to `durable.keep`, and replies wait until its changes are there. A node without a disk starts
 ---empty, and may show an older state than before its restart until it has caught up.
 ---
 ---**Defaults.** Apply a default when you read, as with the theme above. Never write one at the

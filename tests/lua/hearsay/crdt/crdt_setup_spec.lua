@@ -44,7 +44,7 @@ describe("the setup of a replica", function()
   it("refuses a second file for a map at once, and not at the next restart", function()
     assert.error_matches(function()
       start('durable.replica("a", map) durable.replica("b", map)')
-    end, "this map has a file already")
+    end, "this object is stored as")
   end)
 
   it("names the function that stores a CRDT", function()

@@ -62,7 +62,7 @@ export const cart = {
     const read = { type: "read", cart: tag };
     await cluster.insist(id, { type: "add", cart: tag, item: LONG_TEXT });
     await everywhere(cluster, read, (reply) => reply.items[0] === LONG_TEXT, "a long item");
-    await cluster.insist(id, { type: "checkout", cart: tag });
+    await cluster.insist(id, { type: "checkout", cart: tag, order: tag });
     await everywhere(cluster, read, (reply) => reply.items.length === 0, "a removal");
   },
 };

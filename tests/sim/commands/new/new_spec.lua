@@ -50,7 +50,7 @@ describe("./sim new", function()
 
   it("points from each example to a page about it", function()
     local ABOUT = { ["go-bug"] = "new go-bug", caspaxos = "new caspaxos", adapters = "new adapters",
-      cart = "carts.log", ["cart-workload"] = "new cart-workload",
+      cart = 'keep("carts"', ["cart-workload"] = "new cart-workload",
       registry = "Time to live", ["registry-workload"] = "generator =",
       lock = "group:schedule", ["lock-workload"] = "generator =" }
     for _, example in ipairs(require("sim.new.examples").all) do

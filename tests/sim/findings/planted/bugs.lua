@@ -184,9 +184,8 @@ plant("k05 stalls after an error", "challenges/kafka_5b.lua",
 local CART, REGISTRY = "challenges/examples/cart.lua", "challenges/examples/registry.lua"
 
 plant("s01 the cart answers before its sync", CART .. " -w challenges/examples/cart_workload.lua",
-  { CART, '"carts.log", carts)', '"carts.log", carts, { gate = false })' },
-  { CART, "carts:add(msg.body.cart, msg.body.item) disk:save()",
-    "carts:add(msg.body.cart, msg.body.item)" })
+  { CART, 'durable.keep("carts", map.new())',
+    'map.new() durable.replica("carts", carts, { gate = false })' })
 
 plant("s02 the registry ignores a renewal",
   REGISTRY .. " -w challenges/examples/registry_workload.lua",

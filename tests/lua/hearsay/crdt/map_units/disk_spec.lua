@@ -52,7 +52,7 @@ describe("a map's log", function()
     assert.same({ k = 2, n = 5 }, restart(host, 1011).map:value())
   end)
 
-  it("invariant 8: fails the init if a chunk is missing or damaged", function()
+  it("invariant 8: stops at a missing chunk, and fails the init for a damaged one", function()
     local host = start()
     lab.module("map.delta").MANY_EVENTS = 4
     lab.fill(host.map, 5, LARGE)
@@ -60,8 +60,10 @@ describe("a map's log", function()
     assert.same({ 0, 1 }, last_record(host).chunks)
     assert.same(host.map:value(), restart(host).map:value())
     host.disk.stored:retain("cells", 1)
-    refuses(host.disk.stored, "lacks a part of its map")
+    local later = restart(host)
+    assert.same({ true, {} }, { later.is_cut_short, later.map:value() })
     local damaged = log_of(json.encode(last_record(host)))
+    damaged:append("cells", 5)
     damaged:append("cells", 5)
     refuses(damaged, "lacks a part of its map")
   end)
@@ -89,11 +91,10 @@ describe("a map's log", function()
   it("invariant 1: ignores a record that a crash has cut, and joins a long one", function()
     local stored = log.new()
     stored:append("data", { 0, 500, '{"format":' })
-    local host = lab.start({ stored = stored })
-    lab.fill(host.map, 4, LARGE)
-    host.replica:save()
-    assert.equal(3, count(host))
-    assert.same(host.map:value(), restart(host).map:value())
+    local text = FORMAT_1[1]
+    stored:append("data", { 0, #text, text:sub(1, 19) })
+    stored:append("data", { 19, #text, text:sub(20) })
+    assert.same({ k = 1, n = 4, s = { 7 } }, lab.start({ stored = stored }).map:value())
   end)
 
   it("invariant 8: has a few large values in chunks, and a later small one without", function()
@@ -117,6 +118,7 @@ describe("a map's log", function()
     assert.same({ {}, 0 }, { last_record(host).expired, count(host, "cells") })
     host:run(TURN)
     host.map.store:forget(host.map.store.lives.b)
+    host.replica:save()
     host:run(2 * TURN)
     assert.equal(3, count(host))
     local later = restart(host, 0)
@@ -169,33 +171,8 @@ describe("a map's log", function()
     assert.same({ "n: nil -> 2", "s: nil -> 1", "k: nil -> 1", "n: 2 -> 3" }, calls)
   end)
 
-  it("is synced in the background, once at a time, and again after a failure", function()
-    local host, syncs = start(), 0
-    local sync = host.disk.sync
-    function host.disk.sync()
-      syncs = syncs + 1
-      return sync()
-    end
-    host.disk.sync_seconds = 0.6
-    for value = 1, 3 do
-      host.map:put("k", value)
-      host:run(TURN)
-    end
-    assert.equal(1, syncs)
-    host:run(2)
-    assert.same({ 2, 0 }, { syncs, host.disk.unsynced })
-    host.disk.sync_seconds, host.disk.failures.sync = 0, "disk full"
-    assert.error_matches(function() host.replica:save() end, "disk full")
-    assert.same({ nil, "disk full" }, { host.replica:sync() })
-    host.disk.failures.sync = nil
-    host:run(1)
-    assert.equal(5, syncs)
-  end)
-
   it("names the cause of a wrong use", function()
     local host = lab.prepare({ is_durable = true })
-    assert.error_matches(function() lab.module("map.disk").start("b", host.map) end, "already")
-    assert.error_matches(function() host.replica:save() end, "its file is not open")
     host.map:put("k", 1)
     assert.error_matches(function() lab.init(host) end, "call it before")
   end)
@@ -207,15 +184,14 @@ describe("a map's log", function()
     assert.same({ "k: nil -> 1", "n: nil -> 4" }, calls)
   end)
 
-  it("invariant 8: notes an earlier run, and restarts the watchdog for each part", function()
-    local host, slices, has_run = start(), 0, false
+  it("invariant 8: restarts the watchdog for each part", function()
+    local host, slices = start(), 0
     host.map:put("k", LARGE)
     host:run(TURN)
     host = lab.prepare({ stored = host.disk.stored })
     function host.calls.next_slice() slices = slices + 1 end
-    function host.cluster.note_all_started() has_run = true end
     lab.init(host)
-    assert.same({ 1, 1, 2, true }, { count(host), count(host, "cells"), slices, has_run })
+    assert.same({ 1, 1, 3 }, { count(host), count(host, "cells"), slices })
   end)
 end)
 
@@ -282,7 +258,6 @@ describe("the compaction of a map", function()
     local host = start()
     function host.node.sleep() lab.interrupt(host.map, 1, "put", "k", 2) end
     host.map:put("k", LARGE)
-    host.map.disk.syncing.is_held = function() return true end -- so no further record follows
     host:run(TURN)
     assert.same({ k = 2 }, restart(host).map:value())
   end)

@@ -11,6 +11,7 @@ local environment = setmetatable({}, { __index = _G })
 
 local function load_module(host, name)
   local needs_node = name:find("crdt") or name:find("%.own$") or name == "hearsay.tasks"
+    or name == "hearsay.durable.shelf"
   if not host.modules[name] and needs_node then
     chunks[name] = chunks[name]
       or assert(loadfile(package.searchpath(name, "lua/?.lua"), "bt", environment))
@@ -31,19 +32,46 @@ local function new_transfers(host, name, receive)
   return transfers
 end
 
--- A position counts the calls of `hold`. tests/lua/hearsay/gate_spec.lua has the real gate.
-local function new_gate()
-  local gate = { held = 0, synced = 0 }
-  function gate.before_send(fn) gate.on_send = fn end
-  function gate.hold()
-    gate.held = gate.held + 1
-    return gate.held
+-- Stands for the node's store and its gate, which commit and sync once a turn. The records go into
+-- `host.disk` as they were in a map's own file. tests/lua/hearsay/durable has the real store.
+local function store_map(host)
+  local disk, gate, has_news = host.disk, {}, false
+  local store = { file = { logs = disk } }
+  function gate.news() has_news = true end
+  function gate.has_room() return true end
+  gate.change = gate.news
+  host.modules["hearsay.gate"], host.modules["hearsay.durable.store"] = gate, store
+  local shelf = environment.require("hearsay.durable.shelf").new("map.log", true)
+  local form = lab.module("map.disk").new(shelf, host.map)
+  form.chunks_key = "cells"
+
+  function store.file.next_offset(_, key) return (disk:last(key) or -1) + 1 end
+  function store.commit()
+    has_news = false
+    form:collect()
+    local first = store.file:next_offset("data")
+    for _, piece in ipairs(shelf.queue) do
+      assert(disk:append("data", { 0, #piece, piece }))
+    end
+    if shelf.is_replacing then
+      disk:retain("data", first)
+    end
+    shelf.queue, shelf.is_replacing = {}, false
   end
-  function gate.note_read(_, position)
-    gate.read = position
-    return position <= gate.synced
+  function store.save()
+    store.commit()
+    return disk:sync()
   end
-  return gate
+
+  host.node.on_init(function()
+    local source = { name = "map.log", logs = disk, chunks = "cells",
+      pieces = disk:last("data") and lab.module("map.log").old_records(disk, "map.log")
+        or function() end }
+    form:load(source)
+    host.is_cut_short = source.is_cut_short
+    host.node.every(lab.TURN, function() return has_news and store.commit() end)
+  end)
+  return { save = function() assert(store.save()) end }
 end
 
 -- The memory is full while `host.is_memory_full` is set. `host.effects` counts the changes.
@@ -75,8 +103,6 @@ local function add_fakes(host, seed)
   function disk.read(_, ...) return disk.stored:read(...) end
   function disk.start(_, key) return disk.stored:start(key) end
   function host.cluster.note_all_started() end
-  host.gate = new_gate()
-  host.modules["hearsay.gate"] = host.gate
   host.modules["hearsay.internal.intake"] = new_intake(host)
   host.modules["hearsay.flow"] = { limit = function() return 64 << 10 end }
   host.modules["hearsay.internal.transfer"] =
@@ -84,8 +110,7 @@ local function add_fakes(host, seed)
 end
 
 -- Makes a node, before its init. Options: `nodes` shares the map among so many; `is_durable` stores
--- it; `is_gated` makes messages wait for its changes; `stored` is a log to start from; `wall` is
--- the wall clock at time 0.
+-- it; `stored` is a log to start from; `wall` is the wall clock at time 0.
 function lab.prepare(options)
   local ids, stored = {}, options.stored
   for i = 1, options.nodes or 1 do
@@ -98,7 +123,7 @@ function lab.prepare(options)
   function environment.require(name) return load_module(host, name) end
   host.map, host.life = lab.module("map").new(), lab.module("replica").life()
   if options.is_durable or stored then
-    host.replica = lab.module("map.disk").start("map.log", host.map, options.is_gated)
+    host.replica = store_map(host)
   end
   if options.nodes then
     lab.module("map.sync").start(host.map, "map", lab.TURN)

@@ -115,7 +115,7 @@ describe("Raft's state machine", function()
     commit(host, entries(1, 1, 1))
     server.options.state:clear()
     server.options.state:set("a", 1)
-    assert.same({}, { server.options.state["hearsay.checksum"],
+    assert.same({ false }, { server.options.state["hearsay.checksum"],
       server.machine.schedule.checksum })
     local own = large_state(0)
     own["hearsay.checksum"] = 5

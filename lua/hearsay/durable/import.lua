@@ -1,0 +1,104 @@
+--- Moves an object from its own file, as release 0.18.0 and earlier ones kept it, into the store.
+---
+--- Under the key "data", such a file has a set's lists of values, a CRDT's state, or the parts of a
+--- map's records. Each is a valid piece as it is. We load the object from the file, and then commit
+--- a copy of the pieces, with a note that says so. Once that is on disk, we empty the old file.
+
+local cluster = require "hearsay.internal.cluster"
+local file = require "hearsay.durable.file"
+local host = require "hearsay.host"
+local json = require "hearsay.json"
+local log = require "hearsay.log"
+local names = require "hearsay.durable.names"
+local node = require "hearsay"
+
+local DATA, CHUNKS = "data", "cells"
+-- The only entry of an emptied file. An earlier release cannot load this as any of its objects, so
+-- after a rollback it refuses to start, and does not serve an empty state.
+local MOVED = "-0.18"
+
+-- Returns the text of the first entry from an offset on, and the offset after it.
+---@param old hearsay.log.log
+---@param offset integer
+---@return string?, integer
+local function read(old, offset)
+  host.next_slice()
+  local entries, _, after = old:read(DATA, offset, 1)
+  return json.encode(entries):match("^%[%[%d+,(.*)%]%]$"), after
+end
+
+---@param old hearsay.log.log
+---@param name string
+---@param kind string
+---@return hearsay.durable.Source
+local function source_of(old, name, kind)
+  local offset = 0
+  local function pieces()
+    local text, after = read(old, offset)
+    offset = after
+    return text
+  end
+  if kind == "map" then
+    pieces = require("hearsay.crdt.map.log").old_records(old, name)
+  end
+  return { name = name, pieces = pieces, logs = old, chunks = CHUNKS }
+end
+
+-- Empties an imported file. If the disk fails, the next start tries again.
+---@param stored hearsay.durable.file.File
+---@param old hearsay.log.log
+local function retire(stored, old)
+  local _ <close> = old
+  if stored.logs:sync() then
+    old:retain(DATA, assert(old:append(DATA, json.raw(MOVED))))
+    old:retain(CHUNKS, (old:last(CHUNKS) or -1) + 1)
+    old:compact()
+  end
+end
+
+---@param stored hearsay.durable.file.File
+---@param name string
+---@param last integer
+---@return boolean
+local function is_imported(stored, name, last)
+  for _, note in ipairs(names.notes(stored)) do
+    if note.imported == name and note.last == last then
+      return true
+    end
+  end
+  return false
+end
+
+--- Imports the file, unless it has no data or was imported before. Raises if it cannot be read.
+---@param stored hearsay.durable.file.File
+---@param shelf hearsay.durable.shelf.Shelf
+---@param name string the file's name
+---@return boolean has_loaded whether the object is loaded now
+return function(stored, shelf, name)
+  local old, why, damage = log.open(name, { gate = false })
+  if not old then
+    error(damage and shelf.form.kind == "map" and damage .. ". Restore a backup. Or move the file "
+      .. "away, and the node gets the map from its peers" or why, 0)
+  end
+  local last = old:last(DATA)
+  if not last or (read(old, last) or MOVED) == MOVED then
+    old:close()
+    return false
+  elseif is_imported(stored, name, last) then
+    node.spawn(retire, stored, old)
+    return false
+  elseif stored:has_pieces(shelf.key) then
+    error(('both %s and %s have the object "%s". Move one of the two files away')
+      :format(file.NAME, name, shelf.name), 0)
+  end
+  cluster.note_all_started()
+  local source = source_of(old, name, shelf.form.kind)
+  shelf.form:load(source)
+  if source.is_cut_short then
+    require("hearsay.crdt.map.log").refuse(name, "lacks a part of its map")
+  end
+  names.commit(stored, { imported = name, last = last }, source_of(old, name, shelf.form.kind),
+    shelf)
+  node.spawn(retire, stored, old)
+  return true
+end

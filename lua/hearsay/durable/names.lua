@@ -1,0 +1,137 @@
+--- Holds the names in the store's file against those that the script keeps: it renames and drops
+--- objects, and refuses data that the script would ignore.
+---
+--- A rename or a drop is first committed as a *note*, and only then are the old entries removed. A
+--- start after a crash in between finds the note, and removes them then.
+
+local file = require "hearsay.durable.file"
+local json = require "hearsay.json"
+local node = require "hearsay"
+local shelves = require "hearsay.durable.shelf"
+
+-- No object has this key, since a name cannot be empty.
+local NOTES = " notes"
+
+local UNCLAIMED = '%s has the object "%s", which this script does not keep. If you have renamed '
+  .. 'it, write durable.keep("NEW", object, { was = "%s" }). To delete it, write durable.drop("%s")'
+local NOT_DURABLE = 'this node has stored data in %s ("%s"), but `durable` is off, so it would '
+  .. "ignore that data. Turn it on, or move the file away"
+
+--- Says that the entries of some keys are obsolete, or that a file of release 0.18.0 is imported.
+---@class hearsay.durable.names.Note
+---@field ends? table<string, integer> for each key, the offset after its obsolete entries
+---@field imported? string the file's name
+---@field last? integer the last offset in that file
+
+local names = {}
+
+--- Returns all notes, the oldest first.
+---@param stored hearsay.durable.file.File
+---@return hearsay.durable.names.Note[]
+function names.notes(stored)
+  local notes = {}
+  for piece in stored:pieces(NOTES) do
+    table.insert(notes, (json.decode(piece)))
+  end
+  return notes
+end
+
+--- Commits a note, together with a copy of an object if that is given.
+---@param stored hearsay.durable.file.File
+---@param note hearsay.durable.names.Note
+---@param source? hearsay.durable.Source
+---@param shelf? hearsay.durable.shelf.Shelf where the copy goes
+function names.commit(stored, note, source, shelf)
+  stored:commit(function(add)
+    if source and shelf then
+      for piece in source.pieces do
+        if shelf.form.kind == "map" then
+          piece = require("hearsay.crdt.map.log").copy_record(piece, source, stored.logs,
+            shelves.chunks_key(shelf.name))
+        end
+        add(shelf.key, piece)
+      end
+    end
+    add(NOTES, json.encode(note, true))
+  end)
+end
+
+---@param stored hearsay.durable.file.File
+---@param note hearsay.durable.names.Note
+local function remove_obsolete(stored, note)
+  for _, key in ipairs(require("hearsay.sorted").keys(note.ends or {})) do
+    stored.logs:retain(key, note.ends[key])
+  end
+end
+
+-- Removes an object from the file, and gives its pieces to `heir` if that is given.
+---@param stored hearsay.durable.file.File
+---@param name string
+---@param key string
+---@param heir? hearsay.durable.shelf.Shelf
+local function remove(stored, name, key, heir)
+  local chunks = shelves.chunks_key(name)
+  local note = { ends = { [key] = stored:next_offset(key), [chunks] = stored:next_offset(chunks) } }
+  local pieces = stored:pieces(key, function()
+    error(('"%s" in %s is damaged. Start it once under that name'):format(name, file.NAME), 0)
+  end)
+  names.commit(stored, note, { name = file.NAME, pieces = pieces, logs = stored.logs,
+    chunks = chunks }, heir)
+  remove_obsolete(stored, note)
+end
+
+-- Returns the shelf that an object of the file belongs on, or nil if the script drops it. Raises if
+-- the script would ignore or misread the object.
+---@param stored hearsay.durable.file.File
+---@param key string
+---@param by_name table<string, hearsay.durable.shelf.Shelf?>
+---@param dropped table<string, true?>
+---@return hearsay.durable.shelf.Shelf?
+local function owner_of(stored, key, by_name, dropped)
+  local name, kind = key:match("^(.*) (.*)$")
+  local owner = by_name[name]
+  for _, other in ipairs(require("hearsay.sorted").keys(by_name)) do
+    if not owner and by_name[other].was == name then
+      owner = by_name[other]
+    end
+  end
+  if not owner and not dropped[name] then
+    error(node.has_disk and UNCLAIMED:format(file.NAME, name, name, name)
+      or NOT_DURABLE:format(file.NAME, name), 0)
+  elseif owner and owner.form.kind ~= kind then
+    error(('"%s" in %s has the state of another type: it is of the kind %s, not %s. Keep the new '
+      .. 'object under another name. To delete the old one, write durable.drop("%s")')
+      :format(name, file.NAME, kind, owner.form.kind, name), 0)
+  elseif owner and owner.name ~= name and stored:has_pieces(owner.key) then
+    error(('%s has both "%s" and "%s", so one cannot be the earlier name of the other')
+      :format(file.NAME, name, owner.name), 0)
+  end
+  return owner
+end
+
+--- Applies the script's renames and drops. If it refuses any object, it changes none.
+---@param stored hearsay.durable.file.File
+---@param by_name table<string, hearsay.durable.shelf.Shelf?> the objects that the script keeps
+---@param dropped table<string, true?>
+---@return boolean has_objects whether the file had any
+function names.settle(stored, by_name, dropped)
+  for _, note in ipairs(names.notes(stored)) do
+    remove_obsolete(stored, note)
+  end
+  local keys, owners = {}, {}
+  for _, key in ipairs(stored:keys()) do
+    if key ~= NOTES and stored:has_pieces(key) then
+      table.insert(keys, key)
+      owners[key] = owner_of(stored, key, by_name, dropped)
+    end
+  end
+  for _, key in ipairs(keys) do
+    local name, owner = key:match("^(.*) "), owners[key]
+    if not owner or owner.name ~= name then
+      remove(stored, name, key, owner)
+    end
+  end
+  return keys[1] ~= nil
+end
+
+return names

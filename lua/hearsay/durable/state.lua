@@ -1,0 +1,64 @@
+--- The form of an object with the methods `state` and `merge` in the store. Its only piece is its
+--- whole state. That suits counters and registers, and is all that we know of a script's own class.
+
+local host = require "hearsay.host"
+local json = require "hearsay.json"
+
+---@class hearsay.durable.state.Form: hearsay.durable.Form
+---@field shelf hearsay.durable.shelf.Shelf
+---@field object table
+---@field text? string the state that the shelf has had last
+local Form = { kind = "state" }
+Form.__index = Form
+
+---@param self hearsay.durable.state.Form
+---@return string
+local function encode(self)
+  host.next_slice(true)
+  return json.encode(self.object:state(), true)
+end
+
+function Form:collect()
+  if not (self.is_opaque or self.shelf.is_changed) then
+    return false
+  end
+  local text = encode(self)
+  local is_new = text ~= self.text
+  if is_new then
+    self.shelf:start_over()
+    self.shelf:add(text)
+  end
+  self.text, self.shelf.is_changed = text, false
+  return is_new
+end
+
+function Form:rewrite()
+  self.text, self.shelf.is_changed = nil, true
+  self:collect()
+end
+
+---@param source hearsay.durable.Source
+function Form:load(source)
+  local last
+  for piece in source.pieces do
+    last = piece
+  end
+  local has_early_change = self.shelf.is_changed
+  if last then
+    host.next_slice(true)
+    local is_changed, err = self.object:merge((json.decode(last, false, true)))
+    if is_changed == nil and err then -- the script's own `merge` may return nothing
+      error(("%s has the state of another type: %s"):format(source.name, err), 0)
+    end
+  end
+  -- An opaque object may have been changed before the load, so only the stored text is saved.
+  self.text = (self.is_opaque or has_early_change) and (last or "") or encode(self)
+end
+
+---@param shelf hearsay.durable.shelf.Shelf
+---@param object table
+---@param is_opaque boolean false if the object reports its changes to the shelf
+---@return hearsay.durable.state.Form
+return function(shelf, object, is_opaque)
+  return setmetatable({ shelf = shelf, object = object, is_opaque = is_opaque }, Form)
+end

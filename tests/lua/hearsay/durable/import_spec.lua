@@ -1,0 +1,104 @@
+-- The files in which release 0.18.0 kept each object move into the store. The archives of
+-- `make test-compatibility` have files that the releases themselves wrote.
+
+local lab = dofile("tests/lua/hearsay/durable/lab.lua")(teardown)
+
+-- Writes a set, a counter, an or_set and a map with a chunk, each in its own file.
+local OLD = [==[
+  local log = require "hearsay.log"
+  local function write(name, key, ...)
+    local file <close> = assert(log.open(name))
+    for _, entry in ipairs({ ... }) do file:append(key, entry) end
+  end
+  node.on_init(function()
+    write("set.log", "data", { 1, 2 }, { 3 })
+    write("total.log", "data", { ["n0@a"] = 5 })
+    write("open.log", "data", { seen = { a = 2 }, entries = { { "x", { a = 2 } } } })
+    local record = '{"format":2,"wall":9,"expired":[],"forgotten":[],"chunks":[0],'
+      .. '"delta":[true,["n0@a",0,1,[],[0,1]]]}'
+    write("map.log", "cells", { "n0@a", { 1, "k", 1, "7", 5, false } })
+    write("map.log", "data", { 0, #record, record:sub(1, 9) }, { 9, #record, record:sub(10) })
+  end)]==]
+
+local USE = [[
+  on("add", function() set:add(#set + 1) total:add(1) open:add(#set) map:put("k", #set) end)
+  on("read", function() return { #set, total:value(), #open:value(), map:get("k") } end)]]
+local KEEP = [[
+  local set, total = durable.keep("set", seen.new()), durable.keep("total", crdt.g_counter.new())
+  local open = durable.keep("open", crdt.or_set.new())
+  local map = durable.keep("carts", crdt.map.new(), { was = "map" })]] .. USE
+local AS_BEFORE = [[
+  local set, total, open, map = seen.new(), crdt.g_counter.new(), crdt.or_set.new(), crdt.map.new()
+  durable.set("set.log", set)
+  durable.replica("total.log", total)
+  durable.replica("open.log", open)
+  durable.replica("map.log", map)]] .. USE
+local IMPORTED, CHANGED = { 3, 5, 1, 7 }, { 4, 6, 2, 4 }
+
+describe("the files of release 0.18.0", function()
+  local files
+  setup(function() files = lab.files(lab.start(OLD)) end)
+
+  local function with(store)
+    local all = { [lab.STORE] = store }
+    for name, bytes in pairs(files) do
+      all[name] = bytes
+    end
+    return all
+  end
+
+  for name, script in pairs({ ["durable.keep"] = KEEP, ["their own script"] = AS_BEFORE }) do
+    it("are imported once by " .. name, function()
+      local nodes = lab.start(script)
+      assert.is_nil(lab.boot(nodes, files))
+      assert.same(IMPORTED, lab.ask(nodes, "read"))
+      lab.ask(nodes, "add")
+      for _ = 1, 2 do
+        nodes:restart("n0")
+        assert.same(CHANGED, lab.ask(nodes, "read"))
+        nodes:run(1)
+      end
+      assert.matches("%-0%.18", nodes:file("n0", "set.log"))
+      assert.not_matches("%[1,2%]", nodes:file("n0", "set.log"))
+    end)
+  end
+
+  it("are imported whole under a power failure at any write of the store #slow", function()
+    local nodes = lab.start(KEEP)
+    local empty = nodes:file("n0", lab.STORE):sub(1, 40)
+    lab.boot(nodes, files)
+    for _, bytes in ipairs(lab.crashes(empty .. nodes:file("n0", lab.STORE):sub(41), 40)) do
+      assert.is_nil(lab.boot(nodes, with(bytes)))
+      assert.same(IMPORTED, lab.ask(nodes, "read"))
+    end
+  end)
+
+  it("are imported whole under a power failure while they are emptied #slow", function()
+    for seed = 1, 30 do
+      local nodes = lab.start(KEEP, { seed = seed, sync_time = 4 })
+      lab.boot(nodes, files)
+      nodes:run(seed / 1000)
+      nodes:restart("n0")
+      assert.same(IMPORTED, lab.ask(nodes, "read"))
+    end
+  end)
+
+  it("stay as they are if the script takes them for another type", function()
+    local nodes = lab.start('durable.keep("total", seen.new())')
+    assert.matches("total.log has the state of another type", lab.boot(nodes, files))
+    nodes:run(1)
+    assert.same(IMPORTED, lab.ask(lab.deploy(nodes, KEEP), "read"))
+  end)
+
+  it("are refused beside a store that has other data under that name", function()
+    local nodes = lab.start(KEEP)
+    lab.ask(nodes, "add")
+    assert.matches('both hearsay.store and set.log have the object "set"',
+      lab.boot(nodes, with(nodes:file("n0", lab.STORE))))
+  end)
+
+  it("are not ignored with durable=false", function()
+    assert.matches("stored data in set.log, but `durable` is off",
+      lab.boot(lab.start(KEEP, { args = { durable = false } }), files))
+  end)
+end)
