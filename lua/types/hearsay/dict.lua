@@ -29,7 +29,7 @@ local a_map = {}
 function a_map:get(key) end
 
 ---Sets the value of a key.
----@param key string
+---@param key string any text in UTF-8
 ---@param value any any JSON value; nil removes the key
 function a_map:set(key, value) end
 
