@@ -61,6 +61,7 @@ end
 
 --- Returns the value of a key.
 ---@param key string
+---@param surplus nil
 ---@return any value nil if there is none
 function Map:get(key, surplus)
   if surplus ~= nil then
@@ -96,6 +97,7 @@ end
 --- Sets the value of a key.
 ---@param key string any text in UTF-8
 ---@param value any any JSON value; nil removes the key
+---@param surplus nil
 function Map:set(key, value, surplus)
   if surplus ~= nil then
     expect.no_more("map:set", surplus)
@@ -182,6 +184,7 @@ end
 --- Returns an iterator over the map's current contents, in parts. Each part is a table of keys and
 --- values. Later calls of `set` do not affect the result, so an unfinished iterator keeps the old
 --- values of changed keys in memory.
+---@param surplus nil
 ---@return fun(): table<string, any>?
 function Map:parts(surplus)
   if surplus ~= nil then
@@ -235,6 +238,7 @@ end
 
 --- Sets every key and value of a part that `parts` returned.
 ---@param part table<string, any>
+---@param surplus nil
 function Map:add(part, surplus)
   if surplus ~= nil then
     expect.no_more("map:add", surplus)

@@ -402,6 +402,7 @@ end
 --- view and `view.passive` is the passive view. Both lists change in place, and a script must not
 --- modify them.
 ---@param options? hearsay.membership.start.options
+---@param ... nil
 ---@return hearsay.membership.View
 function membership.start(options, ...)
   expect.no_more("membership.start", ...)
@@ -422,6 +423,7 @@ end
 
 --- Registers a function that is called when a node becomes a neighbour or stops being one.
 ---@param fn fun(id: string, is_up: boolean) the listener, which must not wait
+---@param ... nil
 function View:on_change(fn, ...)
   expect.no_more("view:on_change", ...)
   if type(fn) ~= "function" then
@@ -433,6 +435,7 @@ end
 --- Makes a gossip policy use the active view as its neighbours. This works with every policy except
 --- `hub` and `direct`.
 ---@param spread table the object that `gossip.start` returned
+---@param ... nil
 ---@return table # `spread`
 function View:serve(spread, ...)
   expect.no_more("view:serve", ...)

@@ -18,6 +18,7 @@ local nesting = {}
 --- handler, these errors become the reply.
 ---@param value any
 ---@param extra? integer additional levels to allow, if the value is itself a wrapper
+---@param surplus nil
 function nesting.check(value, extra, surplus)
   if surplus ~= nil then
     expect.no_more("nesting.check", surplus)

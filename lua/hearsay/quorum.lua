@@ -32,6 +32,7 @@ local OPTIONS = {
 ---@param ids string[] may include this node
 ---@param body table
 ---@param options? hearsay.quorum.Options
+---@param surplus nil
 ---@return table[]? # the bodies of the replies that count, in the order of their arrival
 ---@return any # the ids of their senders. On failure, this is the error `timeout`, which is
 ---  indefinite because some nodes may have acted

@@ -16,6 +16,7 @@ local scope = {}
 
 --- Returns a guard to store in a `<close>` variable.
 ---@param fn function the function to call when the variable goes out of scope
+---@param surplus nil
 ---@return table guard
 function scope.on_exit(fn, surplus)
   if surplus ~= nil then

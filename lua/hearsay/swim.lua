@@ -440,6 +440,7 @@ end
 
 --- Starts the detector. Call once, in the script's main part. `detector.sent` counts its messages.
 ---@param options? hearsay.swim.start.options
+---@param ... nil
 ---@return hearsay.swim.Detector
 function swim.start(options, ...)
   expect.no_more("swim.start", ...)
@@ -482,6 +483,7 @@ end
 
 --- Returns the state of a node, as far as this node knows.
 ---@param id string
+---@param surplus nil
 ---@return string # "alive", "suspect", "dead" or "left"
 function Detector:state(id, surplus)
   if surplus ~= nil then
@@ -493,6 +495,7 @@ end
 
 --- Returns the ids of the nodes that are in a given state, sorted.
 ---@param state string "alive", "suspect", "dead" or "left"
+---@param ... nil
 ---@return string[]
 function Detector:all(state, ...)
   expect.no_more("detector:all", ...)
@@ -509,6 +512,7 @@ end
 
 --- Registers a function that is called when the state of a node has changed.
 ---@param fn fun(id: string, state: string) the listener, which must not wait. Its errors are logged
+---@param ... nil
 function Detector:on_change(fn, ...)
   expect.no_more("detector:on_change", ...)
   if type(fn) ~= "function" then
@@ -520,6 +524,7 @@ end
 --- Sets the metadata of this node. The other nodes learn it within a few periods. It is not stored
 --- on disk, so set it at each start.
 ---@param metadata any a value of up to 256 bytes of JSON, or nil
+---@param surplus nil
 function Detector:set_metadata(metadata, surplus)
   if surplus ~= nil then
     expect.no_more("detector:set_metadata", surplus)
@@ -539,6 +544,7 @@ end
 
 --- Returns the latest known metadata of a node, even if that node is dead or has left.
 ---@param id string
+---@param surplus nil
 ---@return any # a copy of the metadata, or nil if none is known
 function Detector:metadata(id, surplus)
   if surplus ~= nil then
@@ -551,6 +557,7 @@ end
 
 --- Registers a function that is called when the metadata of a node has changed.
 ---@param fn fun(id: string, metadata: any) the listener, which must not wait. Its errors are logged
+---@param ... nil
 function Detector:on_metadata(fn, ...)
   expect.no_more("detector:on_metadata", ...)
   expect.object(self, "on_metadata")
@@ -564,6 +571,7 @@ end
 --- other nodes have confirmed that it is leaving. It then notifies each live node directly, after
 --- which the process can exit.
 ---@param timeout? number (default 5) seconds to wait for the confirmations
+---@param ... nil
 ---@return true? ok true if at least one node confirmed, or if all others are dead or have left
 ---@return any err a `timeout` error. The node has still left, and says so to nodes that ping it
 function Detector:leave(timeout, ...)

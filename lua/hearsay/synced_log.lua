@@ -52,6 +52,7 @@ Logs.__index = Logs
 ---   in the file NAME.log, by default synced.log, and otherwise in memory. `file` names a file that
 ---   is used in any case. With `keep`, a commit drops all but the last `keep` committed entries of
 ---   its key
+---@param ... nil
 ---@return hearsay.synced_log.Logs
 function synced_log.new(options, ...)
   expect.no_more("synced_log.new", ...)
@@ -85,6 +86,7 @@ end
 --- fails.
 ---@param key string
 ---@param value any any JSON value
+---@param surplus nil
 ---@return integer # the offset of the new entry; offsets start at 0
 function Logs:append(key, value, surplus)
   if surplus ~= nil then
@@ -120,6 +122,7 @@ end
 --- disk fails.
 ---@param key string
 ---@param offset integer from 0
+---@param surplus nil
 function Logs:commit(key, offset, surplus)
   if surplus ~= nil then
     expect.no_more("logs:commit", surplus)
@@ -138,6 +141,7 @@ end
 
 --- Returns the committed offset of a key, ignoring commits that are not yet on disk.
 ---@param key string
+---@param surplus nil
 ---@return integer? # nil if there is none
 function Logs:committed(key, surplus)
   if surplus ~= nil then
@@ -158,6 +162,7 @@ end
 ---@param max? integer the max number of entries
 ---@param below? integer only entries with lower offsets than this
 ---@param max_bytes? integer the max bytes of JSON; a larger first entry is still returned
+---@param surplus nil
 ---@return table # array: {{offset, value}, ..}
 ---@return integer # the number of entries returned
 ---@return integer # the offset to read from next

@@ -6,7 +6,8 @@
 --     ---@class NAME           with its fields, the options of each function that has such a
 --     ---@field name? TYPE     parameter; it must stand before the function
 --
--- Other annotations are only for the language server.
+-- Other annotations are only for the language server. So is a parameter of the type nil without a
+-- text, which only catches surplus arguments.
 -- @module docs.annotations
 
 local annotations = {}
@@ -58,7 +59,7 @@ function annotations.read(item, tag, text, classes)
     classes[annotations.NATIVE .. text:match("^[%w_.]*")] = item.declared
   elseif tag == "field" and item.declared then
     table.insert(item.declared, named(text))
-  elseif tag == "param" then
+  elseif tag == "param" and not text:find("^%S+ nil$") then
     local param = named(text)
     if classes[param.type] then
       param.type, param.fields = "table", classes[param.type]

@@ -49,6 +49,7 @@ local hybrid = {}
 
 --- Makes a clock. Raises on invalid options.
 ---@param options hearsay.clock.hybrid.new.options
+---@param ... nil
 ---@return hearsay.clock.hybrid.Hybrid
 function hybrid.new(options, ...)
   expect.no_more("hybrid.new", ...)
@@ -76,6 +77,7 @@ end
 
 --- Returns a stamp for an event of this node, such as sending a message.
 ---@param id? string defaults to a name that is unique to this clock and this start of the node
+---@param surplus nil
 ---@return table # the array [microseconds, counter, id]
 function Hybrid:stamp(id, surplus)
   if surplus ~= nil then
@@ -93,6 +95,7 @@ end
 
 --- Advances the clock past a received stamp, so that all later stamps of this clock are greater.
 ---@param stamp any
+---@param surplus nil
 ---@return boolean? # true; nil on an error, which leaves the clock unchanged
 ---@return hearsay.errors.err? # malformed_request, or abort if the stamp is more than `max_drift`
 ---  ahead
@@ -116,6 +119,7 @@ end
 
 --- Checks that a value is a well-formed stamp.
 ---@param stamp any
+---@param surplus nil
 ---@return table? # the stamp
 ---@return hearsay.errors.err? # malformed_request
 function hybrid.check(stamp, surplus)
@@ -136,6 +140,7 @@ end
 --- Compares two stamps: by time, then by counter, then by id in byte order.
 ---@param a table a stamp
 ---@param b table a stamp
+---@param surplus nil
 ---@return integer # -1 if a is before b, 1 if it is after b, 0 if they are equal
 function hybrid.compare(a, b, surplus)
   if surplus ~= nil then

@@ -63,6 +63,7 @@ end
 --- Checks that a value is a well-formed state of a vector.
 ---@param state any
 ---@param what? string (default "version vector") what the error message calls the value
+---@param surplus nil
 ---@return table? # the state
 ---@return hearsay.errors.err? # malformed_request
 function version_vector.check(state, what, surplus)
@@ -77,6 +78,7 @@ end
 
 --- Returns the count of a replica.
 ---@param id string
+---@param surplus nil
 ---@return integer
 function Vector:get(id, surplus)
   if surplus ~= nil then
@@ -97,6 +99,7 @@ end
 ---@param id? string the replica's name. By default each vector is its own replica, and is named
 ---  as the objects of hearsay.crdt are
 ---@param by? integer (default 1) the amount to add, which must not be negative
+---@param surplus nil
 ---@return integer? # the new count; nil on an error, which changes nothing
 ---@return hearsay.errors.err? # abort if the count would not fit 64 bits
 function Vector:advance(id, by, surplus)
@@ -127,6 +130,7 @@ end
 
 --- Merges the state of another vector into this one, by taking the greater count for each replica.
 ---@param state table
+---@param surplus nil
 ---@return boolean? # whether any count has grown; nil on an error, which changes nothing
 ---@return hearsay.errors.err? # malformed_request
 function Vector:merge(state, surplus)
@@ -161,6 +165,7 @@ end
 
 --- Compares this vector with another.
 ---@param state table the state of the other vector
+---@param surplus nil
 ---@return string? # "before", "after", "equal" or "concurrent"
 ---@return hearsay.errors.err? # malformed_request
 function Vector:compare(state, surplus)
@@ -180,6 +185,7 @@ function Vector:compare(state, surplus)
 end
 
 --- Returns the counts above 0, in no fixed order.
+---@param surplus nil
 ---@return integer[]
 function Vector:values(surplus)
   if surplus ~= nil then
@@ -193,6 +199,7 @@ function Vector:values(surplus)
 end
 
 --- Returns a copy of the counts above 0, for a message's body.
+---@param surplus nil
 ---@return table<string, integer>
 function Vector:state(surplus)
   if surplus ~= nil then

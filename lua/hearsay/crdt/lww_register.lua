@@ -85,6 +85,7 @@ function Register:set(...)
 end
 
 --- Returns a copy of the value.
+---@param surplus nil
 ---@return any # nil if there is none
 function Register:value(surplus)
   if surplus ~= nil then
@@ -94,6 +95,7 @@ function Register:value(surplus)
 end
 
 --- Returns the value with its stamp.
+---@param surplus nil
 ---@return table # `{value, stamp}`; empty if there is no value
 function Register:state(surplus)
   if surplus ~= nil then
@@ -107,6 +109,7 @@ end
 
 --- Adopts the value in another replica's state, if its stamp is later.
 ---@param state table
+---@param surplus nil
 ---@return boolean? # whether the value was adopted; nil on an error, which changes nothing
 ---@return hearsay.errors.err? # malformed_request
 function Register:merge(state, surplus)
@@ -130,6 +133,7 @@ end
 
 --- Calls a function after each change of the value. hearsay.crdt says how callbacks run.
 ---@param fn fun(value: any, old: any)
+---@param ... nil
 function Register:on_change(fn, ...)
   expect.no_more("register:on_change", ...)
   self["hearsay.changes"] = changes.listen(self["hearsay.changes"], fn, function(_, new, old)

@@ -139,6 +139,7 @@ local map = {}
 --- Creates an empty map. Pass it to `hearsay.crdt.gossip` to replicate it.
 ---@param options? { replica: string? } `replica` names the writer outside a node. The name must be
 ---   new for each map
+---@param ... nil
 ---@return hearsay.crdt.map.Map
 function map.new(options, ...)
   expect.no_more("map.new", ...)
@@ -260,6 +261,7 @@ end
 --- Returns a copy of the value of a key. A counter is an integer. A set is an array, in the order
 --- of its elements' JSON texts.
 ---@param key string
+---@param surplus nil
 ---@return any value nil if there is none
 function Map:get(key, surplus)
   if surplus ~= nil then
@@ -272,6 +274,7 @@ end
 --- Whether the map has a key. If `element` is given, whether the key's set contains it. O(1).
 ---@param key string
 ---@param element? any
+---@param surplus nil
 ---@return boolean
 function Map:has(key, element, surplus)
   if surplus ~= nil then
@@ -292,6 +295,7 @@ end
 ---@param value any any JSON value, including json.null
 ---@param options? { ttl: number? } `ttl` is the seconds until the value expires; by default it
 ---  never does
+---@param surplus nil
 function Map:put(key, value, options, surplus)
   if surplus ~= nil then
     expect.no_more("map:put", surplus)
@@ -315,6 +319,7 @@ end
 ---@param amount? integer (default 1) may be negative
 ---@param options? { ttl: number? } `ttl` is the seconds until the total that this node has added
 ---  since its start expires
+---@param surplus nil
 ---@return integer # the new value
 function Map:increment(key, amount, options, surplus)
   if surplus ~= nil then
@@ -345,6 +350,7 @@ end
 ---@param key string
 ---@param element any any JSON value; 1, 1.0 and "1" are different
 ---@param options? { ttl: number? } `ttl` is the seconds until this element expires
+---@param surplus nil
 ---@return boolean # whether it is new
 function Map:add(key, element, options, surplus)
   if surplus ~= nil then
@@ -366,6 +372,7 @@ end
 --- Removes an element from a set. Removing the last element also removes the key.
 ---@param key string
 ---@param element any
+---@param surplus nil
 ---@return boolean # whether the set had it
 function Map:discard(key, element, surplus)
   if surplus ~= nil then
@@ -399,6 +406,7 @@ end
 --- This is a write, so it wins over a concurrent remove.
 ---@param key string
 ---@param ttl number seconds from now
+---@param surplus nil
 ---@return boolean # false if there is nothing to renew, for example because the entry has expired
 function Map:renew(key, ttl, surplus)
   if surplus ~= nil then
@@ -426,6 +434,7 @@ end
 
 --- Returns the keys, in byte order. O(all keys).
 ---@param prefix? string return only the keys that begin with this prefix
+---@param surplus nil
 ---@return string[]
 function Map:keys(prefix, surplus)
   if surplus ~= nil then
@@ -445,6 +454,7 @@ function Map:keys(prefix, surplus)
 end
 
 --- Returns a copy of all entries.
+---@param surplus nil
 ---@return table<string, any>
 function Map:value(surplus)
   if surplus ~= nil then
@@ -464,6 +474,7 @@ end
 --- For a set, the function is called once for each element: `value` is an element that was added,
 --- or `old` is an element that was removed. A durable map also reports the entries that it loads.
 ---@param fn fun(key: string, value: any, old: any) nil stands for no entry
+---@param ... nil
 function Map:on_change(fn, ...)
   expect.no_more("map:on_change", ...)
   begin(self, "on_change", "")
@@ -475,6 +486,7 @@ end
 
 --- Returns the map's whole state, for `merge` on another replica. It includes the time that each
 --- entry has left.
+---@param surplus nil
 ---@return table
 function Map:state(surplus)
   if surplus ~= nil then
@@ -520,6 +532,7 @@ end
 
 --- Merges the result of another replica's `state` into this map.
 ---@param state table
+---@param surplus nil
 ---@return boolean? # whether anything was new; nil on an error, which leaves the map unchanged
 ---@return hearsay.errors.err? # malformed_request
 function Map:merge(state, surplus)

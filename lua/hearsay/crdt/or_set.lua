@@ -101,6 +101,7 @@ end
 
 --- Removes an element, with all adds of it that this replica has seen.
 ---@param element any
+---@param surplus nil
 ---@return boolean # whether the set had it
 function ORSet:remove(element, surplus)
   if surplus ~= nil then
@@ -124,6 +125,7 @@ end
 
 --- Whether the set has an element.
 ---@param element any
+---@param surplus nil
 ---@return boolean
 function ORSet:has(element, surplus)
   if surplus ~= nil then
@@ -137,6 +139,7 @@ function ORSet:has(element, surplus)
 end
 
 --- Returns copies of the elements, in the order of their JSON texts.
+---@param surplus nil
 ---@return any[]
 function ORSet:value(surplus)
   if surplus ~= nil then
@@ -146,6 +149,7 @@ function ORSet:value(surplus)
 end
 
 --- Returns the set's state for `merge`: the elements, each with the ids of its adds (dots).
+---@param surplus nil
 ---@return table # `seen`, the state of a version vector, and `entries`, an array of
 ---   [element, {replica: number}]
 function ORSet:state(surplus)
@@ -227,6 +231,7 @@ end
 
 --- Merges the adds and removes in another replica's state into this set.
 ---@param state table
+---@param surplus nil
 ---@return boolean? # whether the state has changed; nil on an error, which changes nothing
 ---@return hearsay.errors.err? # malformed_request
 function ORSet:merge(state, surplus)
@@ -280,6 +285,7 @@ end
 --- Registers a function to call for each element that is added or removed. hearsay.crdt says how
 --- callbacks run.
 ---@param fn fun(element: any, is_present: boolean)
+---@param ... nil
 function ORSet:on_change(fn, ...)
   expect.no_more("or_set:on_change", ...)
   self["hearsay.changes"] = changes.listen(self["hearsay.changes"], fn, function(text, is_present)

@@ -119,6 +119,9 @@ end
 ---@param what string how errors call the value, such as "an element"
 ---@param object any the method's `self`
 ---@param count integer the number of the method's arguments, without `self`; they follow
+---@param name any
+---@param value any
+---@param surplus any
 ---@return string? name nil if it was left out
 ---@return any value
 function replica.name_and_value(where, what, object, count, name, value, surplus)
@@ -143,6 +146,9 @@ end
 --- would ignore the smaller number.
 ---@param where string the method's name, for errors
 ---@param object any the method's `self`
+---@param name any
+---@param delta any
+---@param surplus any
 ---@return string? name nil if the library must choose it
 ---@return integer delta
 function replica.name_and_delta(where, object, name, delta, surplus)

@@ -258,6 +258,7 @@ end
 
 --- Starts GossipSub. `spread.mesh` lists the members of the mesh; a script must not modify it.
 ---@param options hearsay.gossip.gossipsub.start.options
+---@param ... nil
 ---@return hearsay.gossip.gossipsub.Mesh
 function gossipsub.start(options, ...)
   expect.no_more("gossipsub.start", ...)
@@ -281,6 +282,7 @@ end
 --- Takes a node out of the mesh if it is no longer a neighbour. hearsay.membership calls this.
 ---@param id string
 ---@param is_up boolean
+---@param surplus nil
 function Mesh:change(id, is_up, surplus)
   if surplus ~= nil then
     expect.no_more("mesh:change", surplus)
@@ -294,6 +296,7 @@ end
 
 --- Adds a value from a client.
 ---@param value any JSON
+---@param surplus nil
 ---@return boolean # whether it is new
 function Mesh:add(value, surplus)
   if surplus ~= nil then

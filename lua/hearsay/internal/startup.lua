@@ -147,7 +147,7 @@ local function why_overdue()
   end
   local misuse = require "hearsay.internal.misuse"
   -- A tail call, such as `return kv.lin:read(key)`, removes the function from the stack.
-  local line = misuse.waiting_at(first) or misuse.place_of(startup.on_init[first_place])
+  local line = misuse.waiting_at(assert(first)) or misuse.place_of(startup.on_init[first_place])
   return ("on_init has not returned%s. If it is a loop, give it to node.spawn")
     :format(line and " from " .. line or "")
 end
