@@ -88,7 +88,7 @@ local function split_by_subjects(nodes)
   end
   if ours[1] and others[1] then
     return ("%s cannot talk to %s, whose release uses other subjects. Stop all nodes, and upgrade "
-      .. "them together; see hearsay help releases#upgrade-a-cluster")
+      .. "them together; see hearsay help releases#from-0170")
       :format(table.concat(ours, " "), table.concat(others, " "))
   end
   return nil

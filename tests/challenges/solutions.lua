@@ -23,7 +23,7 @@ end
 
 -- A node that repeats nothing does not survive these.
 local LOSSY = "kill partition cut one-way loss peer-loss"
-local ALONE = { but = "kill", options = "--node-count 1 " }
+local ALONE = "--node-count 1 "
 
 -- Workloads whose solutions acknowledge a change before another node has it, or wait for all nodes.
 local NEEDS_ALL = { broadcast = true, ["g-set"] = true, ["g-counter"] = true,
@@ -47,35 +47,25 @@ local CLAIMS = {
     { but = "", arguments = "counter" },
     { but = "", arguments = "uuid7" },
   },
-  ["broadcast_3a.lua"] = ALONE,
+  ["broadcast_3a.lua"] = also_durable(ALONE),
   ["broadcast_3b.lua"] = { but = LOSSY },
+  ["broadcast_3c.lua"] = also_durable(),
   ["broadcast_3d.lua"] = also_durable(),
   ["broadcast_3e.lua"] = also_durable(),
   ["g_counter_4.lua"] = also_durable("-w g-counter "),
-  ["kafka_5a.lua"] = {
-    ALONE,
-    { but = "", options = "--node-count 1 ", arguments = "durable=true" },
-  },
+  ["kafka_5a.lua"] = also_durable(ALONE),
   ["kafka_5b.lua"] = { but = "", has_long_lines = true }, -- a block is one value of the store
   ["kafka_5c_durable.lua"] = { but = "" },
   ["txn_6a.lua"] = {
     { but = "kill", options = "-w txn-rw-register --node-count 1 " },
     { but = "kill", options = "-w txn-list-append --node-count 1 " },
+    { but = "", options = "-w txn-list-append --node-count 1 ", arguments = "durable=true" },
   },
-  ["txn_6b.lua"] = {
-    but = "kill", options = "-w txn-rw-register --node-count 2 --consistency-models read-atomic ",
-  },
-  ["txn_6c.lua"] = {
-    but = "kill", options = "-w txn-rw-register --consistency-models causal ",
-  },
-  ["lin_kv.lua"] = {
-    { but = "kill", options = "-w lin-kv " },
-    { but = "", options = "-w lin-kv ", arguments = "durable=true" },
-  },
-  ["txn_list_append.lua"] = {
-    { but = "kill", options = "-w txn-list-append " },
-    { but = "", options = "-w txn-list-append ", arguments = "durable=true" },
-  },
+  ["txn_6b.lua"] = also_durable(
+    "-w txn-rw-register --node-count 2 --consistency-models read-atomic "),
+  ["txn_6c.lua"] = also_durable("-w txn-rw-register --consistency-models causal "),
+  ["lin_kv.lua"] = also_durable("-w lin-kv "),
+  ["txn_list_append.lua"] = also_durable("-w txn-list-append "),
   ["g_set.lua"] = also_durable("-w g-set "),
   ["pn_counter.lua"] = also_durable("-w pn-counter "),
   ["counter_push.lua"] = {

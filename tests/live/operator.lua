@@ -77,7 +77,7 @@ end
 function Operator:start(machine, options)
   options = options or shell.read(self:path(machine, "etc/hearsay.env")):match("LIVE_OPTIONS=(%C*)")
   self.cluster.tree = self.trees[machine]
-  self.cluster.program = self.trees[machine] .. "/node " .. self.node_options
+  self.cluster.program = self.trees[machine] .. "/node"
     .. on_machine(ARGUMENTS)
   self.hosts[machine] = self.cluster:boot(machine,
     "--drain 0.3 " .. OPTIONS:gsub("%$LIVE_OPTIONS", options or ""))
@@ -186,13 +186,11 @@ function Operator:check(assert, version)
   end
 end
 
--- Starts the machines n0, n1, n2 and nats. The options are `is_rolling`, `tree`, `raft`, and
--- `node_options`, which the service passes to `hearsay node` besides those of the manual.
+-- Starts the machines n0, n1, n2 and nats. The options are `is_rolling`, `tree` and `raft`.
 return function(sh, lab, name, options)
   isolation.check()
   local self = setmetatable({ sh = sh, lab = lab, hosts = {}, trees = {}, acknowledged = {},
     writes = 0, is_rolling = options.is_rolling, raft = options.raft,
-    node_options = options.node_options or "",
     nats_options = "-js -sd " .. sh:path(name .. "/nats/srv/nats-data") }, Operator)
   self.cluster = dofile("tests/live/machines.lua")(sh, lab).cluster(name,
     { server = self.nats_options })

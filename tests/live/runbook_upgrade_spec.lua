@@ -3,7 +3,6 @@
 -- release, unless OLD names its built tree.
 
 local isolation = dofile("tests/helpers/isolation.lua")
-local json = require "hearsay.json"
 local shell = dofile("tests/helpers/shell.lua")
 local start = dofile("tests/live/operator.lua")
 
@@ -20,7 +19,7 @@ describe("an operator who types the manual's commands", function()
   local lab = dofile("tests/live/lab.lua")(sh)
   after_each(lab.close)
 
-  it("upgrades with all nodes stopped, and keeps every acknowledged write", function()
+  it("upgrades node by node, and keeps every acknowledged write", function()
     local tree = os.getenv("OLD")
     if not tree then
       local pipe = assert(io.popen("./node --lua tests/project/compatibility/upgrade/old_tree.lua"))
@@ -34,13 +33,13 @@ describe("an operator who types the manual's commands", function()
     if sh:run("[ -x old/live ]", { cwd = sh.folder }).status ~= 0 then
       return pending("skipped: the last release was built without ./live")
     end
-    local operator = start(sh, lab, "upgrade", { tree = sh:path("old"),
-      node_options = "--data {data}" }) -- as in the service of that release's manual
-    operator:follow("releases.md", "Upgrade a cluster", "n0 n1 n2")
-    for _, node in ipairs(json.decode(operator.cluster:live("status", "--json").out).nodes) do
-      assert.equal("hearsay-nodes", node.subjects)
+    local is_newer = sh:run(sh:path("old/sim --version")).out ~= sh:run("./sim --version").out
+    local operator = start(sh, lab, "upgrade", { is_rolling = true, tree = sh:path("old") })
+    for _, id in ipairs({ "n0", "n1", "n2" }) do
+      operator:follow("releases.md", "Upgrade a cluster", id)
+      local status = operator.cluster:live("status").out
+      assert.equal(is_newer and id ~= "n2", status:find("an upgrade is under way") ~= nil)
+      operator:check(assert, 1)
     end
-    operator:write("n1")
-    operator:check(assert, 1)
   end)
 end)

@@ -1,5 +1,5 @@
--- Today's host replaces one of the release's. The two releases talk on different subjects, so the
--- status must explain a mixed cluster, and the cluster is healthy once both are upgraded.
+-- Today's host replaces one of the release's, and joins the other. Once the version has changed,
+-- the status names the upgrade.
 
 local machines = dofile("tests/project/compatibility/releases/machines.lua")
 
@@ -17,11 +17,11 @@ return function(release)
   cluster:boot("old", "a", "n0")
   cluster:await("a", "n0 runs")
   local status = cluster:status()
-  release:expect(not status.is_healthy and status.problems[1]:find("Stop all nodes", 1, true),
-    "the status does not explain the mixed cluster")
-  cluster:kill("a")
-  cluster:boot("new", "a", "n0")
-  cluster:await("a", "n0 runs")
-  release:expect(cluster:status().is_healthy, "the upgraded cluster is not healthy")
-  return "a node keeps its id and folder, starts alone, and the status explains a mixed cluster"
+  release:expect(status.is_healthy, "the cluster is not healthy")
+  if release:output("old", "./sim --version") == release:output("new", "./sim --version") then
+    return "a node keeps its id and folder, starts alone, and joins the release's node"
+  end
+  cluster:await("b", "an upgrade is under way")
+  release:expect(status.upgrade, "status does not name the upgrade")
+  return "a node keeps its id and folder, starts alone, and names the upgrade"
 end

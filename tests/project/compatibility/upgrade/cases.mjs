@@ -4,7 +4,7 @@
 //     isDurable      a node stops under load. Otherwise its writes spread first, as in a drain
 //     goesQuiet      without writes the nodes send nothing, so confirmations were understood
 //     needsHosts     it runs only over NATS
-//     cannotRestart  it refuses a disk. On pipes, the cluster is mixed from its start, and stays so
+//     cannotRestart  it refuses a disk. The cluster is mixed from its start, and stays so
 //     wasInMemory    the old script does not store its CRDT, so the changelog gives it --no-disk
 import * as workloads from "./workloads.mjs";
 

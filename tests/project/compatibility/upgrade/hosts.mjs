@@ -9,7 +9,6 @@ import { Cluster } from "./cluster.mjs";
 const LISTEN_MS = 300;
 
 export class Hosts extends Cluster {
-  canMix = false; // the hosts of the last release talk on other subjects
   hosts = new Map(); // by id, those that run
   named = new Set(); // the ids that have a folder, in which a later host must find them
 
@@ -20,7 +19,7 @@ export class Hosts extends Cluster {
     this.url = `nats://127.0.0.1:${this.server.port}`;
   }
 
-  launch(id, { tree, words }) {
+  async start(id, { tree, words }) {
     const options = ["--nats", this.url, "--drain", "1"];
     if (tree === process.cwd()) options.push("--allow-unsynced"); // today's, on a plain server
     if (!this.named.has(id)) options.push("--id", id);
@@ -29,10 +28,6 @@ export class Hosts extends Cluster {
     const host = start(`${tree}/live`, ["node", ...options, "--", ...node], `${this.folder}/${id}`);
     host.ended.then((status) => this.hosts.has(id) && this.fail(`${id}'s host exits: ${status}`));
     this.hosts.set(id, host);
-  }
-
-  async start(id, program) {
-    this.launch(id, program);
     await this.until(async () => {
       const status = await this.ask(id, { type: "live_status" });
       return !status.is_ready && `${id} is not ready: ${JSON.stringify(status)}`;
@@ -65,13 +60,6 @@ export class Hosts extends Cluster {
     return new Promise((resolve) => {
       const words = ["status", "--nats", this.url];
       execFile("./live", words, (error, out) => resolve(error && error.message + out));
-    });
-  }
-
-  async expectComplaint(text) {
-    await this.until(async () => {
-      const complaint = (await this.complainOfStatus()) || "healthy";
-      return !complaint.includes(text) && `the status says: ${complaint}`;
     });
   }
 

@@ -1,5 +1,4 @@
-// Upgrades clusters of the last release to today's build under load: make test-upgrade. Nodes on
-// pipes are upgraded one by one. Hosts on NATS all stop first, as the manual says.
+// Upgrades clusters of the last release to today's build, node by node, under load: make test-upgrade.
 //
 //     node tests/project/compatibility/upgrade/main.mjs OLD_TREE [PATTERN]
 //
@@ -48,7 +47,7 @@ function runsOf(subject) {
 function program(subject, tree, scripts) {
   const [script, ...parameters] = subject.words;
   const refusesDisk = subject.cannotRestart || (subject.wasInMemory && scripts === OLD);
-  const options = refusesDisk && tree === NEW ? ["--no-disk"] : [];
+  const options = refusesDisk ? ["--no-disk"] : [];
   const file = `${isShipped(subject) ? scripts : NEW}/${script}`;
   return { tree, words: [...options, file, ...parameters] };
 }

@@ -11,7 +11,6 @@ const QUIET_MS = 1200;
 const FAULT_MS = 1200; // how long a node is cut off or paused
 
 export class Pipes extends Cluster {
-  canMix = true; // nodes of both releases can talk to each other
   nodes = new Map(); // by id, those that run
   waiting = new Map(); // by msg_id
   fields = new Fields();

@@ -57,40 +57,16 @@ export class Upgrade {
     await this.verify();
   }
 
-  // The hosts of the two releases talk on different subjects, so all nodes stop first. A script
-  // without a disk then starts empty. On the way, the status must explain a mixed cluster.
-  async restartAll() {
-    const { cluster, programs, subject } = this;
-    this.step = "while all nodes stop";
-    if (subject.isDurable) {
-      this.load.start(IDS);
-      await this.load.expectService();
-    }
-    await Promise.all([this.load.stop(IDS), ...IDS.map((id) => cluster.stop(id))]);
-    this.step = "while the releases are mixed by mistake";
-    cluster.launch("n0", programs.new);
-    cluster.launch("n1", programs.old);
-    await cluster.expectComplaint("n0 cannot talk to n1, whose release uses other subjects");
-    await Promise.all([cluster.stop("n0"), cluster.stop("n1")]);
-    this.step = "after all nodes have restarted as new";
-    if (!subject.isDurable) this.load = new Load(cluster, this.workload);
-    await Promise.all(IDS.map((id) => cluster.start(id, programs.new)));
-    await this.verify();
-  }
-
   // Returns the number of acknowledged writes.
   async run() {
     const { cluster, programs } = this;
     const { cannotRestart } = this.subject;
-    const first = (id) =>
-      cannotRestart && cluster.canMix && id === "n1" ? programs.new : programs.old;
+    const first = (id) => (cannotRestart && id === "n1" ? programs.new : programs.old);
     try {
       await cluster.open();
       await Promise.all(IDS.map((id) => cluster.start(id, first(id))));
       await this.verify();
-      if (!cluster.canMix) {
-        await this.restartAll();
-      } else if (!cannotRestart) {
+      if (!cannotRestart) {
         for (const [id, side] of RESTARTS) await this.restart(id, side);
       }
       const dropped = cluster.fields?.dropped(programs.old.tree, programs.new.tree) ?? [];
