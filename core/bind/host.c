@@ -48,6 +48,13 @@ static int spawn_next(lua_State *L)
   return 0;
 }
 
+/* halt(): from now on no timer fires, and no spawned task goes on. */
+static int halt(lua_State *L)
+{
+  node_of(L)->has_halted = true;
+  return 0;
+}
+
 /* set_id(id, index, count, ids): gives the node its id and its place in the cluster, from 0. */
 static int set_id(lua_State *L)
 {
@@ -228,6 +235,7 @@ int bind_host(lua_State *L)
                                        {"find_shared", find_shared},
                                        {"hand_over", hand_over},
                                        {"hand_to_all", hand_to_all},
+                                       {"halt", halt},
                                        {"has_file", has_file},
                                        {"has_opened_log", has_opened_log},
                                        {"load_file", load_file},

@@ -12,7 +12,7 @@ TEST(after_no_time_is_the_next_turn)
 {
   struct node_fixture f;
   fixture_start(&f, "local function again() node.log('ran') node.after(0, again) end "
-                    "node.after(0, again)");
+                    "node.on_init(function() node.after(0, again) end)");
   for (int turn = 0; turn < 3; turn++) {
     assert_log(&f, "ran"); /* once a turn, though the clock stands still */
     node_advance(f.node);

@@ -22,6 +22,15 @@ describe("a real node", function()
     assert.same({}, said.errors)
   end)
 
+  it("begins the main part's tasks before a request that comes right behind init", function()
+    local script = sh:write("prepare.lua", [[
+      local node, value = require "hearsay", nil
+      node.spawn(function() value = 100 end)
+      node.on("read", function() return { type = "read_ok", value = value } end)]])
+    local replies = talk.to(script, { talk.message({ type = "read", msg_id = 2 }) }).replies
+    assert.equal(100, replies[1].body.value)
+  end)
+
   it("answers init at once, and then the waiting requests in their order", function()
     local script, lines = sh:write("slow.lua", [[
       local node, count = require "hearsay", nil

@@ -209,6 +209,8 @@ void task_resume(struct task *t, int arguments)
 {
   struct node *n = t->node;
   struct error e;
+  if (n->has_halted && t->kind == TASK_OTHER)
+    return;
   const int32_t left_us = t->request_left_us;
   const int64_t began_us = left_us > 0 ? node_turn_us(n) : 0;
   const int result = task_run(t, arguments, &e);

@@ -30,6 +30,10 @@ static void fire(struct waiter *self)
   struct node *n = t->node;
   struct task *task = nullptr;
   struct error e;
+  if (n->has_halted) {
+    release(n->L, t);
+    return;
+  }
   if (task_check_limit(n, 1, &e) == 0 && (task = task_new(n, TASK_OTHER, task_call)) == nullptr)
     error_set(&e, "out of memory");
   if (task == nullptr && !t->has_failed)

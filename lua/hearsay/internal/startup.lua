@@ -7,7 +7,9 @@
 ---   Clients' requests wait in `startup.admit`.
 --- - Serve: all those functions have returned.
 ---
---- If one of the functions raises an error, the node may lack its data, so it never serves.
+--- If one of the functions raises an error, the node may lack its data, so it never serves. Its
+--- timers and tasks stop too: they could store that wrong state, or keep the node in a role such as
+--- Raft's leader.
 
 local cluster = require "hearsay.internal.cluster"
 local codes = require "hearsay.codes"
@@ -35,7 +37,10 @@ local has_failed, first_error = false, nil -- recording them needs no memory, wh
 local start_ended = node.condition()
 local waiting_requests = 0
 local is_reported = false -- whether the node's health says that the start has not ended
-local is_overdue = false -- whether a request has waited in vain
+local is_answered = false -- whether the node has answered init
+local is_overdue = false -- whether the start has taken longer than a request waits
+local overdue_timer ---@type hearsay.timer?
+local has_warned = false
 
 --- For `last_on_init`: whether nothing is left to run but that function and the reply to init.
 ---@return boolean
@@ -75,7 +80,13 @@ end
 -- Lets the waiting requests go on, once the last function has returned or one has failed.
 local function end_start()
   start_ended:notify()
+  if overdue_timer then
+    overdue_timer:cancel()
+  end
   if has_failed then
+    if is_answered then
+      host.halt()
+    end
     node.set_serving(false, startup.failure(), PART)
   elseif is_overdue then
     node.set_serving(true, nil, PART)
@@ -104,6 +115,27 @@ local function call(place)
   startup.unfinished_inits[running()] = nil
 end
 
+-- Says where the first unfinished function waits, and what to do about it.
+---@return string
+local function why_overdue()
+  local first, first_place = next(startup.unfinished_inits)
+  for task, place in pairs(startup.unfinished_inits) do
+    if place < first_place then
+      first, first_place = task, place
+    end
+  end
+  local misuse = require "hearsay.internal.misuse"
+  -- A tail call, such as `return kv.lin:read(key)`, removes the function from the stack.
+  local line = misuse.waiting_at(assert(first)) or misuse.place_of(startup.on_init[first_place])
+  return ("on_init has not returned%s. If it is a loop, give it to node.spawn")
+    :format(line and " from " .. line or "")
+end
+
+local function report_overdue()
+  is_overdue = true
+  node.set_serving(false, why_overdue(), PART)
+end
+
 -- Opening the store refuses data that the script does not keep, even if it keeps none.
 local function load_store()
   require("hearsay.durable.store").open()
@@ -130,26 +162,15 @@ local function run_on_init(msg)
     if is_starting() then
       is_reported = true
       host.report_serving(PART, "catches up") -- a live cluster sends its clients to other nodes
+      overdue_timer = node.after(MAX_WAIT, report_overdue)
+    end
+    is_answered = true
+    if has_failed then
+      host.halt()
     end
     node.reply(msg, has_failed and { type = "error", code = CRASH, text = startup.failure() }
       or { type = "init_ok", takes_topology = startup.takes_topology() or nil })
   end)
-end
-
--- Says where the first unfinished function waits, and what to do about it.
----@return string
-local function why_overdue()
-  local first, first_place = next(startup.unfinished_inits)
-  for task, place in pairs(startup.unfinished_inits) do
-    if place < first_place then
-      first, first_place = task, place
-    end
-  end
-  local misuse = require "hearsay.internal.misuse"
-  -- A tail call, such as `return kv.lin:read(key)`, removes the function from the stack.
-  local line = misuse.waiting_at(assert(first)) or misuse.place_of(startup.on_init[first_place])
-  return ("on_init has not returned%s. If it is a loop, give it to node.spawn")
-    :format(line and " from " .. line or "")
 end
 
 --- Returns the text with which a node that does not serve refuses a message. The reason may quote
@@ -179,10 +200,9 @@ function startup.admit()
   local why = startup.failure() or is_starting() and why_overdue()
   if not why then
     return nil
-  elseif not has_failed and not is_overdue then
-    is_overdue = true
+  elseif not has_failed and not has_warned then
+    has_warned = true
     node.log("hearsay: warning clients get error 11, since " .. why)
-    node.set_serving(false, why, PART)
   end
   return codes.make("temporarily_unavailable", startup.for_client(why))
 end

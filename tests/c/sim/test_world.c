@@ -219,6 +219,7 @@ TEST(time_that_stands_still_ends_the_run)
   struct world_fixture b;
   world_fixture_open(&b, 1, NODE "local function again() node.after(0, again) end again()");
   (void)world_fixture_add(&b, "n1");
+  world_fixture_init(&b, "n1");
   assert_run_fails(&b, "time stands still: a million events at one instant. ");
   world_fixture_close(&b);
 }

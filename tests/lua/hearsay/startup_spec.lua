@@ -86,6 +86,40 @@ describe("a client's request", function()
   end)
 end)
 
+describe("a start that does not end well", function()
+  it("is reported without a request", function()
+    local nodes = start_counter("while true do node.sleep(1) end", { strict = false })
+    nodes:run(4)
+    assert.matches("^false on_init has not returned", health(nodes))
+  end)
+
+  it("stops the timers and tasks, which could store a state that was never loaded", function()
+    for _, wait in ipairs({ "", "node.sleep(0.1)" }) do
+      local nodes = start_counter([[node.every(1, function() node.log("timer") end)
+        node.spawn(function() node.sleep(1) node.log("task") end)
+        ]] .. wait .. ' error("no state")', { strict = false, init = false })
+      nodes:ask("n0", { type = "init", node_id = "n0", node_ids = nodes.ids })
+      nodes:run(5)
+      assert.is_nil(nodes:log("n0"):match("timer\n") or nodes:log("n0"):match("task\n"))
+      assert.equal(11, select(2, nodes:ask("n0", READ)).code)
+    end
+  end)
+
+  it("lets the other nodes of Raft elect another leader", function()
+    local nodes = testing.start(sh:write("leader.lua", [[local node = require "hearsay"
+      local group = require("hearsay.raft").start { apply = function() end,
+        state = require("hearsay.dict").new() }
+      node.on_init(function()
+        node.sleep(1)
+        assert(node.id ~= "n0")
+      end)
+      node.on("write", function() return group:change(1) and { type = "write_ok" } end)]]),
+      { nodes = 3, latency = 5, strict = false })
+    nodes:run(10)
+    assert(nodes:ask("n1", { type = "write" }))
+  end)
+end)
+
 describe("on_init may wait for", function()
   it("the topology", function()
     assert(start_counter("known:wait()", { nodes = 2, topology = "line" }):ask("n0", READ))
