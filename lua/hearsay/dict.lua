@@ -15,6 +15,7 @@
 local copies = require "hearsay.internal.copies"
 local digest = require "hearsay.digest"
 local expect = require "hearsay.internal.expect"
+local intake = require "hearsay.internal.intake"
 local json = require "hearsay.json"
 local replica = require "hearsay.crdt.replica"
 
@@ -25,6 +26,7 @@ local WEAK, WEAK_KEYS = { __mode = "v" }, { __mode = "k" }
 -- short, a large map is split into many tables, called shards.
 local SHARDS, SPLIT_AT = 1024, 4096 -- the map is split after SPLIT_AT keys were added
 
+local check_memory = intake.check_memory
 local hash, utf8_len = digest.bytes, utf8.len
 local hashes -- hearsay.raft.machine.hashes, once a map has a checksum
 
@@ -45,6 +47,7 @@ local CHECKSUM <const> = "hearsay.checksum"
 ---@alias hearsay.dict.Undo { latest: table<string, any>, earlier: table<table, any> }
 
 ---@class hearsay.dict.Map
+---@field [string] any
 local Map = { __name = "hearsay.dict" }
 Map.__index = Map
 Map.__hearsay_data = false
@@ -52,6 +55,7 @@ Map.__hearsay_data = false
 local dict = {}
 
 --- Makes an empty map.
+---@param ... nil
 ---@return hearsay.dict.Map
 function dict.new(...)
   expect.nothing("dict.new", ...)
@@ -94,7 +98,7 @@ local function share(key_hash, value)
   return value == nil and 0 or hashes.pair(key_hash, hashes.stored(value))
 end
 
---- Sets the value of a key.
+--- Sets the value of a key. Raises error 11 for a client's request if the node's memory is full.
 ---@param key string any text in UTF-8
 ---@param value any any JSON value; nil removes the key
 ---@param surplus nil
@@ -106,6 +110,9 @@ function Map:set(key, value, surplus)
     error("map:set: expected a key, a string, got " .. type(key), 2)
   elseif not utf8_len(key) then
     expect.encodable("map:set", "a key", key)
+  end
+  if value ~= nil then
+    check_memory()
   end
   if replica.shelves[self] then
     assert(replica.note_change(self)):note_key(key, value)

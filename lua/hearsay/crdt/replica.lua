@@ -60,7 +60,8 @@ function replica.note_change(object)
     shelf:note_change()
   end
   intake.note_effect()
-  return shelf and shelf.form.note_key and shelf.form --[[@as hearsay.durable.keyed.Form?]]
+  local form = shelf and shelf.form --[[@as hearsay.durable.keyed.Form?]]
+  return form and form.note_key and form
 end
 
 local Merging = { __close = function(self) self.shelf.is_merging_stored = false end }
@@ -152,7 +153,7 @@ end
 ---@return string? name nil if the library must choose it
 ---@return integer delta
 function replica.name_and_delta(where, object, name, delta, surplus)
-  if type(object) ~= "table" then
+  if getmetatable(object) == nil or type(object) ~= "table" then
     expect.object(object, "add")
   elseif surplus ~= nil then
     expect.no_more(where, surplus)

@@ -81,8 +81,13 @@ return function(stored, shelf, name)
       .. "away, and the node gets the map from its peers" or why, 0)
   end
   local last = old:last(DATA)
-  if not last or (read(old, last) or MOVED) == MOVED then
+  local last_text = last and read(old, last)
+  if not last or not last_text or last_text == MOVED then
     old:close()
+    if last_text and not names.notes(stored)[1] and not stored:has_pieces(shelf.key) then
+      error(("the data of %s has moved into %s, which is missing. Restore that file. Or delete %s "
+        .. "too, to start without the data"):format(name, file.NAME, name), 0)
+    end
     return false
   elseif is_imported(stored, name, last) then
     node.spawn(retire, stored, old)

@@ -27,7 +27,7 @@ local MIN_WASTE = 256 << 10 -- fewer bytes of changes never cause a compaction
 ---   object may change between two calls of the iterator
 ---@field change fun(object: any, key: any): any[]? nil if there is nothing to write
 ---@field header? fun(object: any): any[] a change that each piece begins with
----@field load fun(object: any, lists: fun(): any, name: string) applies the decoded pieces. At
+---@field load fun(object: any, lists: (fun(): any), name: string) applies the decoded pieces. At
 ---   json.null it forgets the earlier ones
 ---@field is_replaced_by_load? boolean whether stored data replaces what the object had before
 

@@ -69,10 +69,10 @@ end
 --- Returns the name of the object's file of release 0.18.0, if the node has one.
 ---@return string?
 function Shelf:find_old_file()
-  if host.has_file(self.old_file) then
-    return self.old_file
-  elseif self.was and host.has_file(self.was .. ".log") then
-    return self.was .. ".log"
+  for _, name in ipairs({ self.old_file, self.was and self.was .. ".log", self.was }) do
+    if host.has_file(name) then
+      return name
+    end
   end
 end
 

@@ -7,8 +7,9 @@
 --     }
 -- @module hearsay.raft.map
 
-local dict = require "hearsay.dict"
 local expect = require "hearsay.internal.expect"
+
+local new_dict = require("hearsay.dict").new
 
 local map = {}
 
@@ -16,7 +17,7 @@ local map = {}
 -- @treturn table an empty hearsay.dict
 function map.new(...)
   expect.nothing("map.new", ...)
-  return dict.new()
+  return new_dict()
 end
 
 return map

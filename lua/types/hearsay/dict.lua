@@ -28,7 +28,7 @@ local a_map = {}
 ---@return any # value nil if there is none
 function a_map:get(key) end
 
----Sets the value of a key.
+---Sets the value of a key. Raises error 11 for a client's request if the node's memory is full.
 ---@param key string any text in UTF-8
 ---@param value any any JSON value; nil removes the key
 function a_map:set(key, value) end

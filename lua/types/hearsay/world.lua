@@ -170,6 +170,10 @@ function a_world:pause(id) end
 ---@param id string
 function a_world:resume(id) end
 
+---Gives a restarted node the first messages that came while it was down, as Maelstrom does.
+---@param id string
+function a_world:redeliver(id) end
+
 ---Makes the wall clock of a node wrong.
 ---@param id string
 ---@param offset number seconds, positive or negative

@@ -47,6 +47,23 @@ describe("the files of release 0.18.0", function()
     return all
   end
 
+  it("are refused once they have moved, if the store is missing", function()
+    local nodes = lab.start(KEEP)
+    assert.is_nil(lab.boot(nodes, files))
+    nodes:run(1)
+    local emptied = lab.files(nodes)
+    emptied[lab.STORE] = nil
+    assert.matches("set.log has moved into hearsay.store, which is missing",
+      lab.boot(nodes, emptied))
+  end)
+
+  it("are found by `was`, also without the ending .log", function()
+    local nodes = lab.start([[local set = durable.keep("set", seen.new(), { was = "pages" })
+      on("read", function() return #set end)]])
+    assert.is_nil(lab.boot(nodes, { pages = files["set.log"] }))
+    assert.equal(3, lab.ask(nodes, "read"))
+  end)
+
   for name, script in pairs({ ["durable.keep"] = KEEP, ["their own script"] = AS_BEFORE }) do
     it("are imported once by " .. name, function()
       local nodes = lab.start(script)

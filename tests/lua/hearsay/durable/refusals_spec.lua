@@ -1,0 +1,34 @@
+-- A kept object refuses what it cannot store before it changes, so the node goes on serving.
+
+local limits_lab = dofile("tests/lua/hearsay/limits_lab.lua")
+local lab = dofile("tests/lua/hearsay/durable/lab.lua")(teardown)
+
+it("registers refuse a write without a value", function()
+  local nodes = lab.start([[local values = durable.keep("values", registers.new())
+    on("set", function(body) values:write({ { "key", body.value } }) end)
+    on("get", function() return values:get("key") end)]])
+  lab.ask(nodes, "set", { value = 1 })
+  assert.matches("expected a value", select(2, nodes:ask("n0", { type = "set" })).text)
+  assert.equal(1, lab.ask(nodes, "get"))
+end)
+
+for _, disk in ipairs({ true, false }) do
+  it("a dict refuses new data when the memory is full, with disk=" .. tostring(disk), function()
+    local nodes = limits_lab.start({ "--max-memory", "4000000" }, lab.script([[
+      local values = durable.keep("values", dict.new())
+      on("set", function(body) values:set(body.key, body.key .. ("x"):rep(20000)) end)
+      on("remove", function(body) values:set(body.key, nil) end)]]),
+      { disk = disk, strict = false })
+    local count, err = 0, nil
+    while not err and count < 1000 do
+      count = count + 1
+      err = select(2, nodes:ask("n0", { type = "set", key = "k" .. count }))
+    end
+    assert.equal(11, err.code)
+    for i = 1, count // 2 do
+      lab.ask(nodes, "remove", { key = "k" .. i })
+    end
+    nodes:run(5)
+    lab.ask(nodes, "set", { key = "again" })
+  end)
+end
