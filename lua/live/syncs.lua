@@ -19,8 +19,9 @@ local syncs = {
   --- The option of the commands that run the services.
   OPTION = { name = "allow-unsynced",
     help = "Let lin-kv and the other services write to a NATS server that may not sync" },
-  REFUSAL = "NATS may not sync each write. Use the nats.conf of `hearsay new nats`, or give the "
-    .. "nodes --allow-unsynced; see hearsay help clusters#the-services",
+  REFUSAL = "NATS may not sync each write. Use NATS 2.10 or later with the nats.conf of "
+    .. "`hearsay new nats`, or give the nodes --allow-unsynced; see hearsay help "
+    .. "clusters#the-services",
 }
 
 ---@class live.Syncs

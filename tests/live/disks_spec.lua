@@ -154,10 +154,10 @@ describe("the disk of a node of ./live", function()
           return { type = "save_ok" }
         end)]]) })
     cluster:boot("a"):said(" runs\n")
-    sh:write("opening/a/store/live/demo/n0/n0", "a file in place of the folder")
+    sh:run("mkdir -p " .. sh:path("opening/a/store/live/demo/n0/n0/mine.log")) -- a folder
     assert.equal(13, cluster:ask("n0", { type = "save" }).code)
     await_status(cluster, "n0 reports: its writes fail")
-    os.remove(sh:path("opening/a/store/live/demo/n0/n0"))
+    os.remove(sh:path("opening/a/store/live/demo/n0/n0/mine.log"))
     cluster:insist("n0", { type = "save" })
     assert.equal(0, await_status(cluster, "\nhealthy").status)
   end)

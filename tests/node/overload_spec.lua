@@ -30,7 +30,7 @@ describe("an overloaded node", function()
         for _ = 1, 20000 do end
         left = left - 1
       end
-      node.on_init(function()
+      node.spawn(function()
         node.spawn(lock.run, lock, node.sleep, 0)
         for _ = 1, 2000 do node.spawn(function() while left > 0 do lock:run(work) end end) end
       end)
@@ -51,7 +51,7 @@ describe("an overloaded node", function()
       local node = require "hearsay"
       local lock = require("hearsay.tasks").lock()
       local function work() for _ = 1, 20000 do end end
-      node.on_init(function()
+      node.spawn(function()
         node.spawn(lock.run, lock, node.sleep, 0)
         for _ = 1, 2000 do node.spawn(function() while true do lock:run(work) end end) end
       end)
@@ -69,7 +69,7 @@ describe("an overloaded node", function()
         is_open = false
         ended:notify()
       end
-      node.on_init(function()
+      node.spawn(function()
         node.spawn(lock.run, lock, node.sleep, 0)
         for _ = 1, 2000 do node.spawn(function() while is_open do lock:run(work) end end) end
         node.rpc("n1", { type = "ping" }, 8)

@@ -19,6 +19,13 @@ describe("a real node that gets only init", function()
     end
   end)
 
+  it("runs durable 5c without writing to a peer at Maelstrom's first start", function()
+    local said = talk.raw(("(cat; sleep 0.5) | ./node --data %s %s")
+      :format(sh:path("kafka"), "challenges/variants/kafka_5c_durable.lua"), { init(0) })
+    assert.equal(1, #said.replies, said.out)
+    assert.equal("init_ok", said.replies[1].body.type)
+  end)
+
   it("lets Raft vote without a log only at Maelstrom's first start", function()
     local vote = talk.message({ type = "raft_vote", msg_id = 1, term = 1, is_trial = false,
       last_index = 0, last_term = 0 }, "n2")

@@ -185,9 +185,11 @@ static int resume_node(lua_State *L)
   return set_paused(L, 0);
 }
 
-/* redeliver(id): see network_redeliver. It is private: for sim.run.cluster. */
+/*** Gives a restarted node the first messages that came while it was down, as Maelstrom does.
+ * @tparam string id */
 static int redeliver(lua_State *L)
 {
+  bind_no_more(L, "world:redeliver", 2);
   network_redeliver(world_check_node(L)->endpoint);
   return 0;
 }

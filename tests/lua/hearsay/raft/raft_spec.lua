@@ -186,7 +186,11 @@ describe("a Raft group", function()
     local answers = 0
     nodes:isolate("n2")
     for i = 1, 100 do
-      nodes.world[i == 10 and "cut" or "heal"](nodes.world, leader, follower)
+      if i == 10 then
+        nodes.world:cut(leader, follower)
+      else
+        nodes.world:heal()
+      end
       nodes.cluster:client():request(leader, { type = "change", value = i }, 5, function(reply)
         answers = answers + (reply and 1 or 0)
       end)

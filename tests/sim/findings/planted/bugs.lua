@@ -151,7 +151,7 @@ local ARRIVALS = "lua/hearsay/internal/arrivals.lua"
 
 -- This edit is no bug. Without its facts, the script would take itself for a real node, and refuse
 -- the disk that explore gives it.
-local ALLOW_DISK = { KAFKA, "node.is_checked or not node.has_disk", "true" }
+local ALLOW_DISK = { KAFKA, "node.is_checked or not node.has_folder", "true" }
 
 plant("o01 takes entries after a gap", KAFKA, ALLOW_DISK,
   { ARRIVALS, "if from > self.got then", "if false then" },

@@ -5,7 +5,9 @@
 --: n1 visit {"page":"shop"}
 --: run 4
 --: n0 show
---: stored pages
+--: restart n0 n1
+--: run 4
+--: n0 visit {"page":"home"}
 local durable = require "hearsay.durable"
 local g_counter = require "hearsay.crdt.g_counter"
 local gossip = require "hearsay.crdt.gossip"

@@ -10,8 +10,10 @@ local durable = require "hearsay.durable"
 local node = require "hearsay"
 local seen = require "hearsay.seen"
 
-local ids, batches = seen.new(), {}
-durable.set("ids.log", ids, nil, function(before) table.insert(batches, #ids - before) end)
+local ids, indexed, largest = seen.new(), 0, 0
+durable.set("ids.log", ids, nil, function(before)
+  indexed, largest = indexed + #ids - before, math.max(largest, #ids - before)
+end)
 
 node.on("fill", function()
   for id = 1, 120000 do
@@ -20,4 +22,6 @@ node.on("fill", function()
   return { type = "fill_ok" }
 end)
 
-node.on("show", function() return { type = "show_ok", batches = batches } end)
+node.on("show", function()
+  return { type = "show_ok", indexed = indexed, is_batched = largest <= 100000 }
+end)
