@@ -149,10 +149,11 @@ end
 
 --- Whether a follower should ask this leader for a snapshot, to repair its state.
 ---@param leader string
+---@param leader_commit integer the highest commit index that it has sent
 ---@return boolean
-function Guards:wants_state_of(leader)
+function Guards:wants_state_of(leader, leader_commit)
   if self:distrusts_replay() then
-    return assert(self.succession):wants_state()
+    return assert(self.succession):wants_state(leader_commit)
   end
   return self.verdict.is_outvoted and self.verdict:wants_state_of(leader)
 end

@@ -115,10 +115,12 @@ function Succession:why_unavailable()
 end
 
 --- Whether a server that waits should ask the leader for a snapshot now. The snapshot covers the
---- commit index, so it then replaces all the entries in question.
+--- commit index, so it then replaces all the entries in question. A server that asks confirms no
+--- entries, so it must not ask a new leader that still needs its ack to commit that far.
+---@param leader_commit integer the highest commit index that this leader has sent
 ---@return boolean
-function Succession:wants_state()
-  return self.server.commit >= self.unsaved_to
+function Succession:wants_state(leader_commit)
+  return self.server.commit >= self.unsaved_to and leader_commit >= self.server.commit
 end
 
 --- Call this before the leader's entries or snapshot replace the entries after an index.

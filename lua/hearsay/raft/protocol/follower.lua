@@ -170,7 +170,7 @@ function Follower:accept_leader(id, body)
     self.term, self.match, self.draft, self.early = body.term, nil, nil, {}
     self.leader_commit, self.snapshot_from = 0, nil
   end
-  if not self.snapshot_from and self.guards:wants_state_of(id) then
+  if not self.snapshot_from and self.guards:wants_state_of(id, self.leader_commit) then
     self.snapshot_from, self.match, self.draft = math.max(1, server.commit), nil, nil
   end
   if body.stamp then

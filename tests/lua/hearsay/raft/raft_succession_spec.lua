@@ -62,6 +62,22 @@ describe("invariant 18: after all Raft nodes have crashed", function()
     assert.equal(RIGHT, bank:balances())
   end)
 
+  it("it also does so if the others know of a higher commit index", function()
+    local bank = new_bank(sh)
+    bank.nodes:run(1)
+    local files = {} -- as after the crash of a process, which loses no write
+    for _, id in ipairs(bank.ids) do
+      files[id] = bank.nodes:file(id, "raft.log")
+    end
+    bank.nodes:kill(bank.ids)
+    for _, id in ipairs(bank.ids) do
+      bank.nodes:file(id, "raft.log", files[id])
+    end
+    bank:start({ "n0", "n1" }, FEE)
+    bank:start("n2")
+    assert.equal(RIGHT, bank:balances())
+  end)
+
   for name, edit in pairs({ unchanged = "", ["with a new comment"] = "--[[ a note ]]",
     ["with a higher version"] = "version = 1" }) do
     it("the script serves " .. name, function()
