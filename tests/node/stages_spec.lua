@@ -31,6 +31,25 @@ describe("a real node", function()
     assert.equal(100, replies[1].body.value)
   end)
 
+  it("refuses the requests that would take the memory that its start needs", function()
+    local script, lines = sh:write("large.lua", [[
+      local node, state = require "hearsay", nil
+      node.on_init(function()
+        node.sleep(2)
+        state = ("x"):rep(1000000)
+      end)
+      node.on("read", function() return { type = "read_ok", bytes = #state } end)]]), {}
+    for i = 1, 1500 do
+      lines[i] = talk.message({ type = "read", msg_id = i + 1, text = i .. ("x"):rep(10000) })
+    end
+    local served = 0
+    for _, reply in ipairs(talk.to("--max-memory 4000000 " .. script, lines).replies) do
+      assert(reply.body.bytes or reply.body.code == 11, reply.body.text)
+      served = served + (reply.body.bytes and 1 or 0)
+    end
+    assert.is_true(served > 0)
+  end)
+
   it("answers init at once, and then the waiting requests in their order", function()
     local script, lines = sh:write("slow.lua", [[
       local node, count = require "hearsay", nil

@@ -190,6 +190,10 @@ end
 --- Makes a client's request wait until the start has ended, and earlier requests have begun.
 ---@return table? err the error for the reply, if the request must not run
 function startup.admit()
+  local no_room = is_starting() and host.memory_refusal() -- the start needs the remaining memory
+  if no_room then
+    return no_room
+  end
   waiting_requests = waiting_requests + 1
   if is_starting() then
     start_ended:wait(MAX_WAIT)
