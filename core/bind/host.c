@@ -259,5 +259,7 @@ int bind_host(lua_State *L)
   lua_setfield(L, -2, "is_live");
   lua_pushinteger(L, (lua_Integer)node_of(L)->limits.line_bytes);
   lua_setfield(L, -2, "max_line");
+  lua_pushinteger(L, (lua_Integer)node_of(L)->limits.memory_bytes);
+  lua_setfield(L, -2, "max_memory");
   return 1;
 }

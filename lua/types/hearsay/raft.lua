@@ -162,7 +162,7 @@ local raft = {}
 ---@field retry? number (default 0.25) seconds until a follower first resends an unanswered request to the leader
 ---@field deadline? number (default 0.9) the minimum request timeout, in seconds
 ---@field backlog? integer (default 8388608) the max bytes of uncommitted entries, and of the requests that wait at a node. An entry or request counts as its JSON text plus 512 bytes
----@field snapshot? integer (default 1000) a node takes a snapshot after this many entries, or this many KiB of entries. If its last snapshot is over 64 KiB, it also waits until the new entries are as large as that snapshot
+---@field snapshot? integer (default 1000) a node takes a snapshot after this many entries, or this many KiB of entries. If its last snapshot is over 64 KiB, it also waits until the new entries are as large as that snapshot, or take a sixteenth of `--max-memory`
 
 ---Makes this node a member of the group. Call it once, at the top level of the script.
 ---

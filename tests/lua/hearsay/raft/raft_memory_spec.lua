@@ -45,6 +45,27 @@ local function fill(nodes)
   error("the group took twice its limit")
 end
 
+it("a large state and a long log of small changes fit the memory together", function()
+  local nodes = limits_lab.start({ "--max-memory", "4000000" }, [[
+    local node, values = require "hearsay", require("hearsay.dict").new()
+    local group = require("hearsay.raft").start { state = values,
+      apply = function(op) values:set(op[1], op[2]) end }
+    node.on_init(function() require("hearsay.internal.cluster").skips_reloads = true end)
+    node.on("write", function(msg)
+      for _ = 1, msg.body.count do
+        assert(group:change({ msg.body.key, msg.body.key .. ("x"):rep(msg.body.bytes) }))
+      end
+      return { type = "ok" }
+    end)]], { nodes = 1, disk = true })
+  for key = 1, 70 do
+    assert(nodes:ask("n0", { type = "write", key = "k" .. key, bytes = 20000, count = 1 }))
+  end
+  for _ = 1, 150 do
+    assert(nodes:ask("n0", { type = "write", key = "status", bytes = 100, count = 100 }, 60))
+    assert(nodes:ask("n0", { type = "write", key = "k1", bytes = 2000, count = 1 }))
+  end
+end)
+
 describe("a group whose memory is full", function()
   for _, has_disk in ipairs({ true, false }) do
     it("refuses data, can be drained, and takes data again" .. (has_disk and ", on disk" or ""),
