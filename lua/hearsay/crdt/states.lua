@@ -38,6 +38,7 @@ local EMPTY = { name = 0, text = "" }
 ---@field name string the type of the messages
 ---@field text string our state as JSON, captured at the start of the current gossip window
 ---@field windows integer the sequence number of the current gossip window
+---@field is_saving? boolean whether a state of a replica with `gate = false` is on its way to disk
 ---@field transfers hearsay.internal.transfer.Transfers
 local States = {}
 States.__index = States
@@ -114,15 +115,29 @@ function states.start(replica, name, peers)
   return self
 end
 
+-- Makes `text` the state to send, once it is on disk. After a failure, the next window tries again.
+---@param self hearsay.crdt.states.States
+---@param shelf hearsay.durable.shelf.Shelf
+---@param text string
+local function save_and_offer(self, shelf, text)
+  local ok, is_saved = pcall(require("hearsay.durable.store").save, shelf)
+  self.is_saving = false
+  if ok and is_saved then
+    self.text = text
+  end
+end
+
 --- Captures the state to send in this gossip window (one round of sending). A stored replica must
 --- not send its own changes before they are on disk. Otherwise, after a restart, it could reuse
 --- numbers that its peers have already seen. The output gate sees to that, unless it is turned off.
 function States:begin_window()
   local text, shelf = json.encode(self.replica:state(), true), replicas.shelves[self.replica]
-  if shelf and not shelf.is_gated and text ~= self.text then
-    shelf:hold_messages()
+  if not shelf or shelf.is_gated then
+    self.text = text
+  elseif text ~= self.text and not self.is_saving then
+    node.spawn(save_and_offer, self, shelf, text)
+    self.is_saving = true
   end
-  self.text = text
   self.windows = self.windows + 1
 end
 
@@ -131,7 +146,7 @@ end
 ---@param peer hearsay.crdt.states.Peer
 ---@return boolean
 function States:is_due(peer)
-  if self.transfers:is_busy(peer.id) then
+  if self.text == "" or self.transfers:is_busy(peer.id) then
     return false
   elseif peer.is_owed then
     return true

@@ -52,7 +52,7 @@ function store.commit(is_background)
   for _, shelf in ipairs(all) do
     local form = shelf.form
     if shelf.is_loaded and (shelf.is_gated or shelf.is_wanted or not form.is_opaque) then
-      has_opaque_change = form:collect() and form.is_opaque or has_opaque_change
+      has_opaque_change = form:collect() and form.is_opaque and shelf.is_gated or has_opaque_change
     elseif shelf.is_loaded and is_background then
       collect_apart(shelf)
     end

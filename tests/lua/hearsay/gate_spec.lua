@@ -260,6 +260,23 @@ describe("a store of hearsay.durable, without a call of save,", function()
     end)
   end
 
+  for _, name in ipairs({ "g_counter", "a class of the script" }) do
+    it("with gate = false, holds only the gossip until the disk has synced: " .. name, function()
+      local script = STORE:gsub(", it%)", ", it, { gate = false })")
+        :format(table.unpack(CASES[name])) .. 'require("hearsay.crdt.gossip").start(it)'
+      local nodes = start(script, { nodes = 2 })
+      local function count(id) return assert(nodes:ask(id, { type = "count" })).count end
+      nodes:run(3)
+      nodes.world:disk_rule("n0", "sync", "hangs")
+      assert(nodes:ask("n0", { type = "add" }))
+      nodes:run(3)
+      assert.same({ 1, 0 }, { count("n0"), count("n1") })
+      nodes.world:disk_rule("n0", "sync", "works")
+      nodes:run(5)
+      assert.equal(1, count("n1"))
+    end)
+  end
+
   it("keeps a state that a map merges for a client", function()
     local other = require("hearsay.crdt.map").new({ replica = "a" })
     other:add("ann", 1)
