@@ -113,6 +113,8 @@ function Map:set(key, value, surplus)
   end
   if value ~= nil then
     check_memory()
+  else
+    intake.note_effect()
   end
   if replica.shelves[self] then
     assert(replica.note_change(self)):note_key(key, value)
@@ -239,6 +241,7 @@ function Map:clear(surplus)
   if replica.shelves[self] then
     assert(replica.note_change(self)):note_clear()
   end
+  intake.note_effect()
   self[TABLES], self[UNDOS], self[MASK], self[ROOM] = { {} }, setmetatable({}, WEAK), 0, SPLIT_AT
   self[CHECKSUM] = self[CHECKSUM] and 0
 end

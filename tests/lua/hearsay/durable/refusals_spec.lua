@@ -17,6 +17,7 @@ for _, disk in ipairs({ true, false }) do
     local nodes = limits_lab.start({ "--max-memory", "4000000" }, lab.script([[
       local values = durable.keep("values", dict.new())
       on("set", function(body) values:set(body.key, body.key .. ("x"):rep(20000)) end)
+      on("move", function() values:set("k1", nil) values:set("moved", true) end)
       on("remove", function(body) values:set(body.key, nil) end)]]),
       { disk = disk, strict = false })
     local count, err = 0, nil
@@ -25,6 +26,7 @@ for _, disk in ipairs({ true, false }) do
       err = select(2, nodes:ask("n0", { type = "set", key = "k" .. count }))
     end
     assert.equal(11, err.code)
+    lab.ask(nodes, "move") -- a request that has begun to change something is not refused
     for i = 1, count // 2 do
       lab.ask(nodes, "remove", { key = "k" .. i })
     end
