@@ -85,16 +85,17 @@ return function(stored, shelf, name)
   if not last or not last_text or last_text == MOVED then
     old:close()
     if last_text and not names.notes(stored)[1] and not stored:has_pieces(shelf.key) then
-      error(("the data of %s has moved into %s, which is missing. Restore that file. Or delete %s "
-        .. "too, to start without the data"):format(name, file.NAME, name), 0)
+      error(("the data of %s has moved into %s, which does not have it. Restore that file. Or "
+        .. "delete %s, to start without the data"):format(name, file.NAME, name), 0)
     end
     return false
   elseif is_imported(stored, name, last) then
     node.spawn(retire, stored, old)
     return false
   elseif stored:has_pieces(shelf.key) then
-    error(('both %s and %s have the object "%s". Move one of the two files away')
-      :format(file.NAME, name, shelf.name), 0)
+    error(('both %s and %s have the object "%s". Move one of the two files away. If you have '
+      .. "gone back to 0.18.0 in between, %s has the writes of that time")
+      :format(file.NAME, name, shelf.name, name), 0)
   end
   cluster.note_all_started()
   local source = source_of(old, name, shelf.form.kind)

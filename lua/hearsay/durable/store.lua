@@ -76,7 +76,9 @@ end
 ---@return boolean? ok
 ---@return string? why
 function store.save(shelf)
-  shelf.is_wanted = true
+  if shelf.form.is_opaque and not shelf.is_gated then
+    shelf.form:collect() -- if this raises, only the caller fails
+  end
   store.commit()
   return store.file.logs:sync()
 end

@@ -53,7 +53,7 @@ describe("the files of release 0.18.0", function()
     nodes:run(1)
     local emptied = lab.files(nodes)
     emptied[lab.STORE] = nil
-    assert.matches("set.log has moved into hearsay.store, which is missing",
+    assert.matches("set.log has moved into hearsay.store, which does not have it",
       lab.boot(nodes, emptied))
   end)
 

@@ -34,3 +34,14 @@ for _, disk in ipairs({ true, false }) do
     lab.ask(nodes, "set", { key = "again" })
   end)
 end
+
+it("a class with gate = false fails only its own save", function()
+  local nodes = lab.start([[local own = { n = 0, merge = function() end }
+    function own:state() return { n = self.n } end
+    local disk = durable.replica("own", own, { gate = false })
+    local values = durable.keep("values", seen.new())
+    on("spoil", function() own.n = 0 / 0 disk:save() end)
+    on("add", function() return values:add(1) end)]])
+  assert.equal(13, select(2, nodes:ask("n0", { type = "spoil" })).code)
+  assert.is_true(lab.ask(nodes, "add"))
+end)
