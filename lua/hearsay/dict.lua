@@ -47,8 +47,8 @@ local CHECKSUM <const> = "hearsay.checksum"
 ---@alias hearsay.dict.Undo { latest: table<string, any>, earlier: table<table, any> }
 
 ---@class hearsay.dict.Map
----@field [string] any
-local Map = { __name = "hearsay.dict" }
+local Map = {}
+Map.__name = "hearsay.dict"
 Map.__index = Map
 Map.__hearsay_data = false
 
