@@ -106,7 +106,8 @@ local CASES = {
   },
   {
     script = "challenges/g_counter_4.lua durable=true",
-    disk_bytes = 128 << 10, change_bytes = 64, changes = 100,
+    disk_bytes = 256 << 10, -- half of it is the reserve of core/node/disk/reserve.h
+    change_bytes = 64, changes = 100,
     batch = function()
       local bodies = {}
       for i = 1, 100 do
