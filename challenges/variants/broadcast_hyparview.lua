@@ -12,6 +12,8 @@
 -- Weakness: the tree is deep for all nodes but its first root. If many values are under way while
 -- it forms or heals, they prune it in several places, and then wait for grafts.
 
+local dict = require "hearsay.dict"
+local durable = require "hearsay.durable"
 local gossip = require "hearsay.gossip"
 local ids = require "hearsay.ids"
 local json = require "hearsay.json"
@@ -33,7 +35,7 @@ local RETRY = 2 -- seconds until an unconfirmed announcement is repeated
 local view = membership.start { active = parameters.active }
 local values, here = seen.new(), seen.new() -- `here` has their ids
 local links = link.all(here, seen.new())
-local by_id, is_pruned = {}, {}
+local by_id, is_pruned = durable.keep("values", dict.new()), {}
 local asked_at = {} -- by id: when this node last asked for the value
 
 view:on_change(function(id)
@@ -42,11 +44,13 @@ end)
 
 -- Stores a value and passes it along the tree. Returns whether it is new.
 local function take(id, value, from)
-  if not here:add(id) then
+  if here:has(id) then
     return false
   end
-  by_id[id], asked_at[id] = value, nil
+  by_id:set(id, value)
+  here:add(id)
   values:add(value)
+  asked_at[id] = nil
   for _, neighbour in ipairs(view.neighbours) do
     if neighbour ~= from and not is_pruned[neighbour] then
       node.send(neighbour, { type = "value", id = id, value = value })
@@ -69,6 +73,12 @@ node.on("prune", function(msg)
 end)
 
 node.on_init(function()
+  for part in by_id:parts() do -- what was on the disk
+    for id, value in pairs(part) do
+      here:add(id)
+      values:add(value)
+    end
+  end
   gossip.every(parameters.window, 0.25, function()
     for _, neighbour in ipairs(view.neighbours) do
       if links[neighbour]:is_due(RETRY) then
@@ -103,8 +113,8 @@ end)
 node.on("graft", { ids = "array" }, function(msg)
   is_pruned[msg.src] = nil
   for _, id in ipairs(msg.body.ids) do
-    if by_id[id] ~= nil then
-      node.send(msg.src, { type = "value", id = id, value = by_id[id] })
+    if here:has(id) then
+      node.send(msg.src, { type = "value", id = id, value = by_id:get(id) })
     end
   end
 end)

@@ -4,9 +4,10 @@
 --
 -- Idea: a node sends each new value to each neighbour, until that neighbour answers.
 -- Cost: a request and its ack for each value and link.
--- Weakness: requests pile up in a partition, and a restarted node does not get old values back.
+-- Weakness: requests pile up in a partition, and a node needs a disk to survive a restart.
 -- `hearsay new 3c --solution` adds batches, longer pauses, and repair after a restart.
 
+local durable = require "hearsay.durable"
 local node = require "hearsay"
 local seen = require "hearsay.seen"
 
@@ -14,7 +15,7 @@ local parameters = node.parameters({
   timeout = 0.5, -- seconds until a request counts as lost
 }, ...)
 
-local values, neighbours = seen.new(), nil
+local values, neighbours = durable.keep("values", seen.new()), nil
 
 local function deliver(id, value)
   repeat
@@ -24,6 +25,14 @@ local function deliver(id, value)
     end
   until ack
 end
+
+node.on_init(function() -- the others may lack what was on the disk
+  for _, value in ipairs(values:values()) do
+    for _, id in ipairs(node.peers) do
+      node.spawn(deliver, id, value)
+    end
+  end
+end)
 
 node.on("broadcast", { message = "any" }, function(msg) -- from a client or a neighbour
   if values:add(msg.body.message) then

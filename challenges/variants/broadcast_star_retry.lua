@@ -11,6 +11,7 @@
 -- The time-out grows up to a cap. Without one (argument `uncapped`) the next attempt after a long
 -- partition may come too late, and values count as lost.
 
+local durable = require "hearsay.durable"
 local node = require "hearsay"
 local retry = require "hearsay.retry"
 local seen = require "hearsay.seen"
@@ -18,26 +19,33 @@ local topology = require "hearsay.topology"
 
 local CAP = ... == "uncapped" and math.huge or 2 -- longest time-out, in seconds
 
-local values, neighbours = seen.new(), {}
-
-node.on_init(function()
-  neighbours = topology.star(node.ids)[node.id]
-end)
+local values, neighbours = durable.keep("values", seen.new()), {}
 
 local function send(neighbour, value)
   local timeout = retry.backoff { first = 0.5, factor = 2, cap = CAP, random = node.random }
   while not node.rpc(neighbour, { type = "share", value = value }, timeout:next()) do end
 end
 
-local function add(value, from)
-  if values:add(value) then
-    for _, neighbour in ipairs(neighbours) do
-      if neighbour ~= from then
-        node.spawn(send, neighbour, value)
-      end
+local function pass_on(value, from)
+  for _, neighbour in ipairs(neighbours) do
+    if neighbour ~= from then
+      node.spawn(send, neighbour, value)
     end
   end
 end
+
+local function add(value, from)
+  if values:add(value) then
+    pass_on(value, from)
+  end
+end
+
+node.on_init(function()
+  neighbours = topology.star(node.ids)[node.id]
+  for _, value in ipairs(values:values()) do -- the others may lack what was on the disk
+    pass_on(value)
+  end
+end)
 
 node.on("share", { value = "any" }, function(msg)
   add(msg.body.value, msg.src)

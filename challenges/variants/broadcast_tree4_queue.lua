@@ -12,6 +12,7 @@
 -- Weakness: a single cut link divides the tree, and values do not share messages.
 -- Each value is retried by itself, so a long outage costs memory, and ends in a burst of retries.
 
+local durable = require "hearsay.durable"
 local node = require "hearsay"
 local retry = require "hearsay.retry"
 local seen = require "hearsay.seen"
@@ -19,16 +20,9 @@ local topology = require "hearsay.topology"
 
 local TIMEOUT, PAUSE = 0.5, 0.1 -- seconds
 
-local values, neighbours = seen.new(), {}
+local values, neighbours = durable.keep("values", seen.new()), {}
 local breakers = {} -- by neighbour
 local queue = {} -- of {neighbour, value}; a worker runs while it is not empty
-
-node.on_init(function()
-  neighbours = topology.tree(node.ids, 4)[node.id]
-  for _, neighbour in ipairs(neighbours) do
-    breakers[neighbour] = retry.breaker { failures = 3, cooldown = 1, now = node.now }
-  end
-end)
 
 local send
 
@@ -62,6 +56,16 @@ function send(entry)
     put(entry)
   end
 end
+
+node.on_init(function()
+  neighbours = topology.tree(node.ids, 4)[node.id]
+  for _, neighbour in ipairs(neighbours) do
+    breakers[neighbour] = retry.breaker { failures = 3, cooldown = 1, now = node.now }
+    for _, value in ipairs(values:values()) do -- the others may lack what was on the disk
+      put({ neighbour = neighbour, value = value })
+    end
+  end
+end)
 
 local function add(value, from)
   local is_new = values:add(value)

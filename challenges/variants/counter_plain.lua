@@ -8,9 +8,11 @@
 --
 -- Cost: n(n-1) messages a window, even if nothing is new.
 -- Survives partitions, pauses, and lost, repeated or reordered messages.
--- Weakness: a restarted node counts from 0, so its old count hides its first new adds.
+-- Weakness: without a disk, a restarted node counts from 0, and its old count hides its new adds.
 -- `hearsay new 4 --solution` survives that, and sends fewer messages.
 
+local dict = require "hearsay.dict"
+local durable = require "hearsay.durable"
 local node = require "hearsay"
 
 local parameters = node.parameters({
@@ -18,9 +20,15 @@ local parameters = node.parameters({
 }, ...)
 
 local counts = {} -- by node id
+local disk = durable.keep("count", dict.new()) -- the others send theirs again
+
+node.on_init(function()
+  counts[node.id] = disk:get("own")
+end)
 
 node.on("add", { delta = "natural" }, function(msg)
-  counts[node.id] = (counts[node.id] or 0) + msg.body.delta
+  disk:set("own", (counts[node.id] or 0) + msg.body.delta)
+  counts[node.id] = disk:get("own")
   return { type = "add_ok" }
 end)
 

@@ -12,6 +12,7 @@
 -- Weakness: each message has the whole state, so messages grow without bound. At 1,000 operations a
 -- second they pass 64 KB within a minute, although most have only some hundred bytes of news.
 
+local durable = require "hearsay.durable"
 local node = require "hearsay"
 local registers = require "hearsay.registers"
 local txn = require "hearsay.txn"
@@ -20,7 +21,7 @@ local policy = node.parameters({
   window = 0.5, -- seconds from snapshot to snapshot
 }, ...)
 
-local values = registers.new()
+local values = durable.keep("values", registers.new())
 
 node.on("snapshot", { unit = "array" }, function(msg)
   values:merge(msg.body.unit)

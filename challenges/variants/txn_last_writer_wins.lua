@@ -13,8 +13,9 @@
 --
 -- Weakness: it is not causal. Requests overtake each other, at the latest when one is lost, so a
 -- node may show an effect before its cause. In a partition each transaction has its own retry loop.
--- And a node that was killed never gets back what it has forgotten.
+-- And a node without a disk never gets back what it has forgotten in a kill.
 
+local durable = require "hearsay.durable"
 local node = require "hearsay"
 local registers = require "hearsay.registers"
 local txn = require "hearsay.txn"
@@ -23,7 +24,21 @@ local policy = node.parameters({
   retry = 2, -- seconds without an answer after which a request is sent again
 }, ...)
 
-local values = registers.new()
+local values = durable.keep("values", registers.new())
+
+local function replicate(unit)
+  for _, peer in ipairs(unit[1] and node.peers or {}) do
+    node.spawn(function()
+      repeat
+        local reply = node.rpc(peer, { type = "replicate", unit = unit }, policy.retry)
+      until reply
+    end)
+  end
+end
+
+node.on_init(function()
+  replicate(values:all()) -- the peers may lack what was on the disk
+end)
 
 node.on("replicate", { unit = "array" }, function(msg)
   values:merge(msg.body.unit)
@@ -32,13 +47,6 @@ end)
 
 node.on("txn", { txn = "array" }, function(msg)
   local done, writes = txn.run(msg.body.txn, function(key) return values:get(key) end, { "r", "w" })
-  local unit = values:write(writes)
-  for _, peer in ipairs(unit[1] and node.peers or {}) do
-    node.spawn(function()
-      repeat
-        local reply = node.rpc(peer, { type = "replicate", unit = unit }, policy.retry)
-      until reply
-    end)
-  end
+  replicate(values:write(writes))
   return { type = "txn_ok", txn = done }
 end)

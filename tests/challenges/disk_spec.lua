@@ -18,3 +18,40 @@ describe("on a disk", function()
     end
   end
 end)
+
+describe("after all nodes were killed, the others get the write of a node that was cut off,",
+  function()
+    local json = require "hearsay.json"
+    local KINDS = {
+      broadcast = { write = { type = "broadcast", message = 7 }, read = { type = "read" },
+        field = "messages", value = { 7 } },
+      counter = { write = { type = "add", delta = 7 }, read = { type = "read" }, field = "value",
+        value = 7 },
+      txn = { write = { type = "txn", txn = { { "w", 1, 7 } } },
+        read = { type = "txn", txn = { { "r", 1, json.null } } }, field = "txn",
+        value = { { "r", 1, 7 } } },
+    }
+    for _, name in ipairs({ "broadcast_hyparview", "broadcast_plain_retry",
+      "broadcast_plain_rounds", "broadcast_star_retry", "broadcast_tree4_queue", "counter_plain",
+      "txn_gossiped_snapshots", "txn_last_writer_wins" }) do
+      it("in " .. name, function()
+        local kind, ids = KINDS[name:match("^%a+")], { "n0", "n1", "n2" }
+        local nodes = testing.start(("challenges/variants/%s.lua"):format(name),
+          { nodes = #ids, disk = true })
+        nodes.world:cut("n0", "n1")
+        nodes.world:cut("n2", "n1")
+        assert(nodes:ask("n1", kind.write))
+        for _, id in ipairs(ids) do
+          nodes:kill(id)
+        end
+        nodes.world:heal()
+        for _, id in ipairs(ids) do
+          nodes:start(id)
+        end
+        nodes:run(15)
+        for _, id in ipairs(ids) do
+          assert.same(kind.value, nodes:ask(id, kind.read)[kind.field])
+        end
+      end)
+    end
+  end)
