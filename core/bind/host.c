@@ -112,6 +112,17 @@ static int has_file(lua_State *L)
   return 1;
 }
 
+/* find_logs(first_key): the text of recovery_find_logs. A folder that cannot be read has no logs. */
+static int find_logs(lua_State *L)
+{
+  const struct slice first_key = bind_check_slice(L, 1);
+  struct bytes *names = value_scratch(L);
+  names->length = 0;
+  const bool is_listed = recovery_find_logs(node_of(L), first_key, names) == 0;
+  lua_pushlstring(L, names->data, is_listed ? names->length : 0);
+  return 1;
+}
+
 /* check_memory(): see intake_check. */
 static int check_memory(lua_State *L)
 {
@@ -232,6 +243,7 @@ int bind_host(lua_State *L)
                                        {"copy_shared", copy_shared},
                                        {"envelope_id", envelope_id},
                                        {"every_from", every_from},
+                                       {"find_logs", find_logs},
                                        {"find_shared", find_shared},
                                        {"hand_over", hand_over},
                                        {"hand_to_all", hand_to_all},

@@ -59,6 +59,47 @@ bool recovery_has_file(const struct node *n, struct slice name)
   return is_found;
 }
 
+struct peek {
+  struct slice key;
+  bool has_key;
+};
+
+static int take_first(void *ctx, const struct log_record *r, struct error *e)
+{
+  struct peek *p = ctx;
+  p->has_key = slice_equal(r->key, p->key);
+  return error_set(e, "one record is enough");
+}
+
+static bool begins_with(struct node *n, struct slice name, struct slice key)
+{
+  struct error ignored;
+  struct wal_found found;
+  struct peek p = {.key = key};
+  struct file *f = recovery_file(n, name, "", &ignored); /* fails if the log is open */
+  if (f == nullptr)
+    return false;
+  (void)wal_read(f, take_first, &p, &found, &ignored);
+  f->vtable->close(f);
+  return p.has_key;
+}
+
+int recovery_find_logs(struct node *n, struct slice first_key, struct bytes *found)
+{
+  const struct platform *p = &n->platform;
+  struct bytes names = {};
+  struct error ignored;
+  int result =
+    p->vtable->list != nullptr ? p->vtable->list(p->ctx, bytes_slice(&n->id), &names, &ignored) : 0;
+  for (size_t at = 0; result == 0 && at < names.length; at += strlen(names.data + at) + 1) {
+    const struct slice name = slice_of(names.data + at);
+    if (strchr(name.data, '+') == nullptr && begins_with(n, name, first_key))
+      result = bytes_append(found, name.data, name.length + 1);
+  }
+  bytes_free(&names);
+  return result;
+}
+
 /* Removes a file. A leftover file does no harm, so a failure is only logged. */
 static int remove_file(struct recovery *r, const char *end)
 {

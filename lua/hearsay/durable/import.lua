@@ -11,11 +11,18 @@ local json = require "hearsay.json"
 local log = require "hearsay.log"
 local names = require "hearsay.durable.names"
 local node = require "hearsay"
+local shelves = require "hearsay.durable.shelf"
 
 local DATA, CHUNKS = "data", "cells"
 -- The only entry of an emptied file. An earlier release cannot load this as any of its objects, so
 -- after a rollback it refuses to start, and does not serve an empty state.
 local MOVED = "-0.18"
+
+local UNCLAIMED = "%s has an object of release 0.18.0, which this script does not keep. If you "
+  .. 'have renamed it, write durable.keep("NEW", object, { was = "%s" }). To delete it, write '
+  .. 'durable.drop("%s"). If it is a log of your own, open it in node.on_init'
+
+local import = {}
 
 -- Returns the text of the first entry from an offset on, and the offset after it.
 ---@param old hearsay.log.log
@@ -25,6 +32,15 @@ local function read(old, offset)
   host.next_slice()
   local entries, _, after = old:read(DATA, offset, 1)
   return json.encode(entries):match("^%[%[%d+,(.*)%]%]$"), after
+end
+
+-- Returns the last offset of a file's data, or nil if it has none, and whether the data has moved.
+---@param old hearsay.log.log
+---@return integer?, boolean
+local function find_end(old)
+  local last = old:last(DATA)
+  local text = last and read(old, last)
+  return text and text ~= MOVED and last or nil, text == MOVED
 end
 
 ---@param old hearsay.log.log
@@ -74,20 +90,15 @@ end
 ---@param shelf hearsay.durable.shelf.Shelf
 ---@param name string the file's name
 ---@return boolean has_loaded whether the object is loaded now
-return function(stored, shelf, name)
+function import.load(stored, shelf, name)
   local old, why, damage = log.open(name, { gate = false })
   if not old then
     error(damage and shelf.form.kind == "map" and damage .. ". Restore a backup. Or move the file "
       .. "away, and the node gets the map from its peers" or why, 0)
   end
-  local last = old:last(DATA)
-  local last_text = last and read(old, last)
-  if not last or not last_text or last_text == MOVED then
+  local last = find_end(old)
+  if not last then
     old:close()
-    if last_text and not names.notes(stored)[1] and not stored:has_pieces(shelf.key) then
-      error(("the data of %s has moved into %s, which does not have it. Restore that file. Or "
-        .. "delete %s, to start without the data"):format(name, file.NAME, name), 0)
-    end
     return false
   elseif is_imported(stored, name, last) then
     node.spawn(retire, stored, old)
@@ -108,3 +119,54 @@ return function(stored, shelf, name)
   node.spawn(retire, stored, old)
   return true
 end
+
+--- Raises if the data of any of these files has moved into the store. Call it if the store's file
+--- is missing, before an empty one takes its place.
+---@param file_names string[]
+function import.refuse_moved(file_names)
+  local moved = {}
+  for _, name in ipairs(file_names) do
+    local old <close> = log.open(name, { gate = false })
+    if old and select(2, find_end(old)) then
+      table.insert(moved, name)
+    end
+  end
+  if moved[1] then
+    local list = table.concat(moved, ", ")
+    error(("the data of %s has moved into %s, which is missing. Restore that file. Or delete %s, "
+      .. "to start without the data"):format(list, file.NAME, list), 0)
+  end
+end
+
+---@param old hearsay.log.log
+---@return boolean
+local function has_only_our_keys(old)
+  for _, key in ipairs(old:keys()) do
+    if key ~= DATA and key ~= CHUNKS then
+      return false
+    end
+  end
+  return true
+end
+
+--- Looks at files that the script has neither kept nor opened. Empties those whose object it drops,
+--- and raises if another one has an object.
+---@param file_names string[]
+---@param dropped table<string, true?>
+---@param open_store fun(): hearsay.durable.file.File
+function import.settle_rest(file_names, dropped, open_store)
+  for _, name in ipairs(file_names) do
+    local old, object = log.open(name, { gate = false }), shelves.name_of(name)
+    local has_object = old and has_only_our_keys(old) and find_end(old)
+    if old and has_object and dropped[object] then
+      node.spawn(retire, open_store(), old)
+    elseif old then
+      old:close()
+    end
+    if has_object and not dropped[object] then
+      error(UNCLAIMED:format(name, object, object), 0)
+    end
+  end
+end
+
+return import

@@ -44,6 +44,19 @@ local function add_queues(add)
   end
 end
 
+local function write_queues()
+  store.file:commit(add_queues)
+  for _, shelf in ipairs(all) do
+    if shelf.queue[1] then
+      shelf.queue = {}
+    end
+    if shelf.first then
+      store.file.logs:retain(shelf.key, shelf.first)
+    end
+    shelf.is_wanted, shelf.is_replacing, shelf.first = nil, nil, nil
+  end
+end
+
 --- Writes all changes so far as one commit. Raises if an object has a state that is not JSON. Call
 --- it only in a task that has no changes of its own, or that is about to wait.
 ---@param is_background? boolean whether no message waits for it
@@ -57,15 +70,11 @@ function store.commit(is_background)
       collect_apart(shelf)
     end
   end
-  store.file:commit(add_queues)
   for _, shelf in ipairs(all) do
-    if shelf.queue[1] then
-      shelf.queue = {}
+    if shelf.queue[1] or shelf.is_replacing or shelf.is_wanted then
+      write_queues()
+      break
     end
-    if shelf.first then
-      store.file.logs:retain(shelf.key, shelf.first)
-    end
-    shelf.is_wanted, shelf.is_replacing, shelf.first = nil, nil, nil
   end
   gate.committed(has_opaque_change)
   has_opaque_change = false
@@ -83,10 +92,26 @@ function store.save(shelf)
   return store.file.logs:sync()
 end
 
+-- Returns the names of the files in which release 0.18.0 has kept the script's objects.
+---@return string[]
+local function find_old_files()
+  local found = {}
+  for _, shelf in ipairs(all) do
+    found[#found + 1] = not shelf.form.is_new_kind and shelf:find_old_file() or nil
+  end
+  return found
+end
+
 --- Opens the store, unless it is open. Raises if it has an object that the script does not keep.
+---@return hearsay.durable.file.File
 function store.open()
   if store.file then
-    return
+    return store.file
+  end
+  local is_missing = not (host.has_file(file.NAME) or host.has_file(file.NAME .. "+salvage"))
+  local old_files = is_missing and find_old_files() or {}
+  if old_files[1] then
+    require("hearsay.durable.import").refuse_moved(old_files)
   end
   local opened = file.open()
   if names.settle(opened, by_name, dropped) then
@@ -98,6 +123,13 @@ function store.open()
   end
   store.file = opened
   gate.open(opened.logs, store.commit)
+  return opened
+end
+
+--- Raises if one of these files has an object of release 0.18.0 that the script does not drop.
+---@param file_names string[] logs that the script has not opened
+function store.settle_old_files(file_names)
+  require("hearsay.durable.import").settle_rest(file_names, dropped, store.open)
 end
 
 -- Loads an object from the store's file. After a salvage, it writes the object again without gaps.
@@ -134,7 +166,7 @@ function store.load(shelf)
   local was_changed = shelf.is_changed
   intake.is_loading, shelf.is_merging_stored = true, true
   local old_file = not shelf.form.is_new_kind and shelf:find_old_file()
-  if not (old_file and require("hearsay.durable.import")(store.file, shelf, old_file)) then
+  if not (old_file and require("hearsay.durable.import").load(store.file, shelf, old_file)) then
     load_stored(shelf)
   end
   intake.is_loading, shelf.is_merging_stored, shelf.is_loaded = false, false, true

@@ -144,6 +144,24 @@ local function load_store()
   end
 end
 
+-- Release 0.18.0 kept each object in a log that begins with one of these keys. So may a log of the
+-- script, which is why we look only once on_init has had the chance to open its logs. A script
+-- that has logs but no store may open them at any time.
+local function refuse_old_files()
+  local _ <close> = guard
+  if package.loaded["hearsay.log"] and not package.loaded["hearsay.durable.store"] then
+    return
+  end
+  local names = {}
+  for name in (host.find_logs("data") .. host.find_logs("cells")):gmatch("[^\0]+") do
+    table.insert(names, name)
+  end
+  if names[1] then
+    table.sort(names)
+    require("hearsay.durable.store").settle_old_files(names)
+  end
+end
+
 -- Runs each function of on_init until it ends or waits, and then replies. Stops at a failure.
 ---@param msg table
 local function run_on_init(msg)
@@ -159,6 +177,9 @@ local function run_on_init(msg)
     end)
   end
   host.spawn_next(function()
+    if node.has_folder and not has_failed then
+      pcall(refuse_old_files) -- the guard records its error
+    end
     if is_starting() then
       is_reported = true
       host.report_serving(PART, "catches up") -- a live cluster sends its clients to other nodes

@@ -18,7 +18,7 @@
 ---hearsay.log). The node writes what the library's gossip brings in the background, because its
 ---origin has already stored that, and a restarted node fetches the changes that it lacks.
 ---
----A node refuses to start if its store has an object that the script does not keep.
+---A node refuses to start if it has stored an object that the script does not keep.
 ---@class hearsay.durable
 local durable = {}
 

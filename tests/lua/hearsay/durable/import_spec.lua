@@ -53,8 +53,45 @@ describe("the files of release 0.18.0", function()
     nodes:run(1)
     local emptied = lab.files(nodes)
     emptied[lab.STORE] = nil
-    assert.matches("set.log has moved into hearsay.store, which does not have it",
-      lab.boot(nodes, emptied))
+    assert.matches("set.log, total.log, open.log, map.log has moved into hearsay.store, which is "
+      .. "missing", lab.boot(nodes, emptied))
+    assert.is_nil(lab.files(nodes)[lab.STORE])
+  end)
+
+  it("are refused at each start if the script has renamed or removed their object", function()
+    for _, script in ipairs({ 'durable.keep("other", seen.new())', "" }) do
+      for _, name in ipairs({ "set", "map" }) do
+        local nodes, file = lab.start(script), name .. ".log"
+        local why = lab.boot(nodes, { [file] = files[file] })
+        assert.matches(file .. " has an object of release 0.18.0", why)
+        assert.matches(('durable.drop("%s")'):format(name), why, 1, true)
+        assert.equal(why, lab.boot(nodes, lab.files(nodes)))
+        assert.equal(files[file], nodes:file("n0", file))
+      end
+    end
+  end)
+
+  it("are emptied by durable.drop", function()
+    local nodes = lab.start('durable.drop("set")')
+    assert.is_nil(lab.boot(nodes, { ["set.log"] = files["set.log"] }))
+    nodes:run(1)
+    assert.equal(0, lab.ask(lab.deploy(nodes, [[local set = durable.keep("set", seen.new())
+      on("read", function() return #set end)]]), "read"))
+  end)
+
+  it("are not confused with the script's own logs, or with other files", function()
+    local nodes = lab.start([[local log = require "hearsay.log"
+      local own = { durable.keep("other", seen.new()) }
+      node.on_init(function() own.log = assert(log.open("set.log")) end)
+      on("keys", function() return own.log:keys() end)
+      on("write", function()
+        local lazy <close> = assert(log.open("lazy.log"))
+        lazy:append("data", 1)
+        lazy:append("more", 2)
+      end)]])
+    assert.is_nil(lab.boot(nodes, { ["set.log"] = files["set.log"], ["notes.log"] = "text" }))
+    lab.ask(nodes, "write")
+    assert.is_nil(lab.boot(nodes, lab.files(nodes)))
   end)
 
   it("are found by `was`, also without the ending .log", function()
