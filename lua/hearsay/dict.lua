@@ -26,7 +26,7 @@ local WEAK, WEAK_KEYS = { __mode = "v" }, { __mode = "k" }
 -- short, a large map is split into many tables, called shards.
 local SHARDS, SPLIT_AT = 1024, 4096 -- the map is split after SPLIT_AT keys were added
 
-local check_memory = intake.check_memory
+local check_memory, shelves, type = intake.check_memory, replica.shelves, type
 local hash, utf8_len = digest.bytes, utf8.len
 local hashes -- hearsay.raft.machine.hashes, once a map has a checksum
 
@@ -116,7 +116,7 @@ function Map:set(key, value, surplus)
   else
     intake.note_effect()
   end
-  if replica.shelves[self] then
+  if shelves[self] then
     assert(replica.note_change(self)):note_key(key, value)
   end
   local kind = type(value)
@@ -238,7 +238,7 @@ function Map:clear(surplus)
   if surplus ~= nil then
     expect.no_more("map:clear", surplus)
   end
-  if replica.shelves[self] then
+  if shelves[self] then
     assert(replica.note_change(self)):note_clear()
   end
   intake.note_effect()

@@ -12,6 +12,8 @@ local intake = require "hearsay.internal.intake"
 
 local nesting = {}
 
+local check_memory, math_type = intake.check_memory, math.type
+
 --- Raises error 12 (malformed-request) if a value is nested more than 124 levels deep, or if no
 --- message to a peer can carry it. Raises error 11 (temporarily-unavailable) if the node's data
 --- exceeds --max-memory, and the running handler has had no effect yet and serves a client. In a
@@ -23,10 +25,10 @@ function nesting.check(value, extra, surplus)
   if surplus ~= nil then
     expect.no_more("nesting.check", surplus)
   end
-  if math.type(value) == nil then
+  if not math_type(value) then
     intake.check_size(value, intake.check_depth(value, extra))
   end
-  intake.check_memory()
+  check_memory()
 end
 
 return nesting

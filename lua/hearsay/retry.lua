@@ -47,9 +47,9 @@ function Backoff:next(surplus)
   if surplus ~= nil then
     expect.no_more("backoff:next", surplus)
   end
-  local pause = self.pause
+  local pause, random = self.pause, self.random
   self.pause = math.min(self.cap, pause * self.factor)
-  return self.random and pause * (1 - self.jitter * self.random()) or pause
+  return random and pause * (1 - self.jitter * random()) or pause
 end
 
 --- Starts again from the first pause. Call it after a success.

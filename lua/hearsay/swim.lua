@@ -489,8 +489,11 @@ function Detector:state(id, surplus)
   if surplus ~= nil then
     expect.no_more("detector:state", surplus)
   end
-  expect.that("detector:state", type(id) == "string", "a node's id", id)
-  return self.known[id] and self.known[id].state or "alive"
+  if type(id) ~= "string" then
+    expect.that("detector:state", false, "a node's id", id)
+  end
+  local known = self.known[id]
+  return known and known.state or "alive"
 end
 
 --- Returns the ids of the nodes that are in a given state, sorted.

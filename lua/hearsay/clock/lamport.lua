@@ -29,10 +29,12 @@ local lamport = {}
 
 local LAST = 1 << 62 -- no correct clock gets this far; the limit prevents an overflow
 
+local math_type, type = math.type, type
+
 local checked_id -- the last name that was checked, so that further calls with it cost nothing
 
 local function is_time(time)
-  return math.type(time) == "integer" and time >= 0 and time < LAST
+  return math_type(time) == "integer" and time >= 0 and time < LAST
 end
 
 --- Makes a clock at 0.
@@ -68,7 +70,8 @@ function Lamport:stamp(id, surplus)
     replica.check_name("lamport:stamp", id,
       "no argument, since stamps with node.id can repeat after a restart")
   end
-  return json.array({ self:tick(), id })
+  self.time = self.time + 1
+  return json.array({ self.time, id })
 end
 
 --- Counts the receipt of a message: from now on, times of this clock are greater than its time.
@@ -91,8 +94,8 @@ function Lamport:receive(stamp, surplus)
     expect.object(self, "receive")
     return malformed("lamport", "a time, an integer from 0 below 2^62", time)
   end
-  self.time = math.max(self.time, time)
-  return self:tick()
+  self.time = math.max(self.time, time) + 1
+  return self.time
 end
 
 --- Whether something is a stamp.
@@ -129,8 +132,11 @@ function lamport.compare(a, b, surplus)
   if surplus ~= nil then
     expect.no_more("lamport.compare", surplus)
   end
-  expect.that("lamport.compare", type(a) == "table" and a[1], "a stamp", a)
-  expect.that("lamport.compare", type(b) == "table" and b[1], "a stamp", b)
+  if type(a) ~= "table" or not a[1] then
+    expect.that("lamport.compare", false, "a stamp", a)
+  elseif type(b) ~= "table" or not b[1] then
+    expect.that("lamport.compare", false, "a stamp", b)
+  end
   for i = 1, 2 do
     if a[i] ~= b[i] then
       return a[i] < b[i] and -1 or 1

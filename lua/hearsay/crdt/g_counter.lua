@@ -22,6 +22,7 @@ GCounter.__index = GCounter
 local g_counter = {}
 
 local CHANGES <const> = "hearsay.changes" -- the field of on_change; plain names are the script's
+local MAX <const> = 0x7fffffffffffffff
 
 -- The value of each counter, if it is known, so that `add` need not sum all replicas.
 local sums = setmetatable({}, { __mode = "k" })
@@ -38,10 +39,13 @@ local function count_of(self, id)
 end
 
 local function add(self, id, delta)
-  local value, err = self:value()
+  local value, err = sums[self], nil
+  if not value then
+    value, err = self:value()
+  end
   if not value then
     return nil, err
-  elseif value > math.maxinteger - delta then
+  elseif value > MAX - delta then
     return nil, errors.new("abort", ("%d and %d do not fit 64 bits"):format(value, delta))
   end
   local counts = self.vector.counts -- vector:advance would repeat the checks
@@ -91,7 +95,7 @@ function GCounter:value(surplus)
   end
   sum = 0
   for _, count in next, self.vector.counts do
-    if count > math.maxinteger - sum then
+    if count > MAX - sum then
       return nil, errors.new("abort", "the sum of all replicas does not fit 64 bits")
     end
     sum = sum + count

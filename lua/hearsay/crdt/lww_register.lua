@@ -91,7 +91,7 @@ function Register:value(surplus)
   if surplus ~= nil then
     expect.no_more("register:value", surplus)
   end
-  return self.content and decode(self.content)
+  return self.content and (json.decode(self.content, false, true))
 end
 
 --- Returns the value with its stamp.

@@ -51,9 +51,12 @@ function PNCounter:add(...)
   end
   replica.note_change(self)
   local old = self[CHANGES] and self:value()
-  local part = delta < 0 and self.minus or self.plus
-  names.note_count(self, id, count_of(self, id) + math.abs(delta))
-  local change, err = part["hearsay.add"](part, id, math.abs(delta))
+  local part, size = self.plus, delta
+  if delta < 0 then
+    part, size = self.minus, -delta
+  end
+  names.note_count(self, id, count_of(self, id) + size)
+  local change, err = part["hearsay.add"](part, id, size)
   if not change then
     return nil, err
   elseif self[CHANGES] then

@@ -9,11 +9,15 @@ local expect = require "hearsay.internal.expect"
 local intake = require "hearsay.internal.intake"
 local malformed = require "hearsay.malformed"
 
+local getmetatable, math_type, next, type = getmetatable, math.type, next, type
+
 local replica = {
   --- The place in the store of each object that hearsay.durable stores.
   ---@type table<any, hearsay.durable.shelf.Shelf?>
   shelves = setmetatable({}, { __mode = "k" }),
 }
+
+local shelves, note_effect = replica.shelves, intake.note_effect
 
 local NAME_BITS = 48
 
@@ -55,13 +59,15 @@ end
 ---@param object table
 ---@return hearsay.durable.keyed.Form? form if the object is stored key by key; tell it which keys
 function replica.note_change(object)
-  local shelf = replica.shelves[object]
-  if shelf then
-    shelf:note_change()
+  local shelf = shelves[object]
+  if not shelf then
+    note_effect()
+    return nil
   end
-  intake.note_effect()
-  local form = shelf and shelf.form --[[@as hearsay.durable.keyed.Form?]]
-  return form and form.note_key and form
+  shelf:note_change()
+  note_effect()
+  local form = shelf.form --[[@as hearsay.durable.keyed.Form]]
+  return form.note_key and form
 end
 
 local Merging = { __close = function(self) self.shelf.is_merging_stored = false end }
@@ -89,7 +95,7 @@ end
 ---@param name any
 ---@return boolean
 function replica.is_node_id(name)
-  return name ~= nil and name == node_id()
+  return name ~= nil and name == (known_id or node_id())
 end
 
 --- Warns if a script uses node.id as a clock's replica name without storing the clock. The script
@@ -111,6 +117,13 @@ function replica.check_name(where, name, expected)
     place and place .. ": " or "", where, expected, name)
 end
 
+-- Whether a value is the options of crdt.map, as in `present:add(node.id, { ttl = 5 })`.
+---@param value table
+---@return boolean
+local function is_options(value)
+  return next(value) == "ttl" and next(value, "ttl") == nil
+end
+
 --- Reads the arguments `[name,] value` of a method whose value may be a string too.
 ---
 --- After init the library names the replica, so a first argument other than node.id is an error. In
@@ -129,8 +142,10 @@ function replica.name_and_value(where, what, object, count, name, value, surplus
   if count == 1 and name ~= nil and type(object) == "table" and (life or node_id()) then
     return nil, name
   end
-  if value ~= nil and name ~= (node_id() or name) then
+  if value ~= nil and name ~= (known_id or node_id() or name) then
     expect.that(where, false, "only " .. what, value, "After init, the node names its replica")
+  elseif type(value) == "table" and is_options(value) then
+    expect.that(where, false, "only " .. what, value, "Only hearsay.crdt.map takes a ttl")
   elseif type(name) ~= "string" or value == nil then
     error(("%s: expected a replica's id, a string, and %s. After init, a node may leave out the id")
       :format(where, what), 3)
@@ -153,19 +168,19 @@ end
 ---@return string? name nil if the library must choose it
 ---@return integer delta
 function replica.name_and_delta(where, object, name, delta, surplus)
-  if getmetatable(object) == nil or type(object) ~= "table" then
+  if type(object) ~= "table" or not getmetatable(object) then
     expect.object(object, "add")
   elseif surplus ~= nil then
     expect.no_more(where, surplus)
   elseif delta == nil and (life or node_id()) then
     name, delta = nil, name
+  elseif name and name == (known_id or node_id()) then
+    name = nil
   elseif type(name) ~= "string" then
     expect.that(where, false, "a replica's id, a string", name,
       "After init, a node passes only the delta")
-  elseif name == node_id() then
-    name = nil
   end
-  if math.type(delta) ~= "integer" then
+  if math_type(delta) ~= "integer" then
     error(select(2, malformed("add", "a delta, an integer", delta)), 0)
   end
   return name, delta

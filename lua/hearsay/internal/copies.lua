@@ -6,6 +6,8 @@ local json = require "hearsay.json"
 
 local copies = {}
 
+local type = type
+
 --- A value in a form that nobody else can change. It is either the value itself, or a table whose
 --- only item is the value's JSON text.
 ---@alias hearsay.internal.copies.Frozen any

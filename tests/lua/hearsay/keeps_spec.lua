@@ -87,6 +87,7 @@ describe("an error names the script's line for", function()
     ["m('registers').new():write({ { 1, CUT } })"] = "expected a value in UTF-8",
     ["m('registers').new():write({ { 1.5, 1 } })"] = "expected an integer or a string as a key",
     ["m('crdt.or_set').new():add('milk', { ttl = 5 })"] = "or_set.add: expected only an element",
+    ["m('crdt.or_set').new():add(node.id, { ttl = 5 })"] = "Only hearsay.crdt.map takes a ttl",
     ["m('crdt.or_set').new():add('milk', 'eggs')"] = "or_set.add: expected only an element",
     ["m('crdt.lww_register').new():set('k', 'v')"] = "lww_register.set: expected only a value",
     ["m('seen').new():add(1, 2)"] = "seen:add: expected no further argument, got number",
