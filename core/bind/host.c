@@ -4,6 +4,7 @@
  *   report_error   for xpcall: reports an error as one that nobody has caught
  *   is_live        whether `hearsay live node` runs this node, so that its clients are real
  *   max_line       the value of --max-line
+ *   max_tasks      the value of --max-tasks
  *
  * statements.c adds the library's statements, and log.c has `abandon_log`. */
 #include "bind/bind.h"
@@ -271,6 +272,8 @@ int bind_host(lua_State *L)
   lua_setfield(L, -2, "is_live");
   lua_pushinteger(L, (lua_Integer)node_of(L)->limits.line_bytes);
   lua_setfield(L, -2, "max_line");
+  lua_pushinteger(L, (lua_Integer)node_of(L)->limits.tasks);
+  lua_setfield(L, -2, "max_tasks");
   lua_pushinteger(L, (lua_Integer)node_of(L)->limits.memory_bytes);
   lua_setfield(L, -2, "max_memory");
   return 1;

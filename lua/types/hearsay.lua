@@ -46,8 +46,8 @@ function node.on(message_type, fields, fn) end
 ---Clients' requests wait until all the functions have returned, so a function can load the node's
 ---state from elsewhere. A request that has waited for 3 s gets error 11, so give an endless loop to
 ---`node.spawn`. Timers, `topology` and the messages of other nodes do not wait. If a function
----raises an error, even after a wait, the node answers everything with error 11 until it restarts,
----and is not healthy.
+---raises an error or returns `nil, err`, even after a wait, the node answers everything with error
+---11 until it restarts, and is not healthy.
 ---@param fn function
 function node.on_init(fn) end
 

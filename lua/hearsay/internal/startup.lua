@@ -105,13 +105,28 @@ local guard = setmetatable({}, { __close = function(_, err)
   end
 end })
 
+-- The host takes a raised error of hearsay.errors for a reply, and not for a fault of the script.
+-- But on_init has nobody to reply to, and its error puts the node out of service.
+local Answers = { __close = function(self, err)
+  if type(err) == "table" and math.type(err.code) == "integer" then
+    local place = require("hearsay.internal.misuse").place_of(self.fn)
+    host.report_error(("%son_init failed: %s"):format(place and place .. ": " or "",
+      first_line(err)))
+  end
+end }
+
 -- Calls one function of on_init, and records how it ends. An error goes on to the host, which logs
 -- it with its traceback.
 ---@param place integer
 local function call(place)
   local _ <close> = guard
+  local fn = startup.on_init[place]
+  local _ <close> = setmetatable({ fn = fn }, Answers)
   startup.unfinished_inits[running()] = place
-  startup.on_init[place]()
+  local result, err = fn()
+  if result == nil and err ~= nil then
+    error(err, 0)
+  end
   startup.unfinished_inits[running()] = nil
 end
 
@@ -214,6 +229,8 @@ function startup.admit()
   local no_room = is_starting() and host.memory_refusal() -- the start needs the remaining memory
   if no_room then
     return no_room
+  elseif waiting_requests >= host.max_tasks // 2 then -- it needs coroutines too
+    return codes.make("temporarily_unavailable", "too many requests wait for the node's start")
   end
   waiting_requests = waiting_requests + 1
   if is_starting() then

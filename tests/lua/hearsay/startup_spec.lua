@@ -150,3 +150,26 @@ describe("a function that the main part spawns", function()
     assert.same({ "on_init", "task of n0" }, reply.order)
   end)
 end)
+
+describe("an error of the network in on_init", function()
+  for _, init in ipairs({ "assert(kv.lin:read('missing'))", "return kv.lin:read('missing')" }) do
+    it("is a script error, and the node does not serve: " .. init, function()
+      local nodes = start_counter(init, { strict = false })
+      assert.equal(11, select(2, nodes:ask("n0", READ)).code)
+      assert.matches("counter.lua:3: on_init failed: key", nodes:log("n0"))
+      assert.error(function() start_counter(init):run(1) end)
+    end)
+  end
+end)
+
+it("requests that wait leave on_init some coroutines", function()
+  local nodes = dofile("tests/lua/hearsay/limits_lab.lua").start({ "--max-tasks", "40" },
+    sh:write("slow.lua", [[local node = require "hearsay"
+      node.on_init(function() node.sleep(1) node.spawn(node.sleep, 1) end)
+      node.on("read", function() return { type = "read_ok" } end)]]), { strict = false })
+  for _ = 1, 100 do
+    nodes:tell("n0", READ)
+  end
+  nodes:run(2)
+  assert(nodes:ask("n0", READ))
+end)
