@@ -6,12 +6,13 @@
 #include "node/disk/reserve.h"
 #include "node/intake.h"
 
-/* open(logs, commit): see gate_store_open. */
+/* open(logs, commit, look): see gate_store_open. */
 static int open_store(lua_State *L)
 {
   struct durable *d = bind_check_disk(L, 1);
   luaL_checktype(L, 2, LUA_TFUNCTION);
-  lua_settop(L, 2);
+  luaL_checktype(L, 3, LUA_TFUNCTION);
+  lua_settop(L, 3);
   gate_store_open(L, d);
   return 0;
 }

@@ -1,5 +1,6 @@
 #include "node/intake.h"
 
+#include "node/disk/gate.h"
 #include "node/disk/reserve.h"
 
 #include <lauxlib.h>
@@ -89,10 +90,23 @@ bool intake_push_refusal(lua_State *L)
   return true;
 }
 
+/* Raises the error on top of the stack. But if the task may have changed a stored object of the
+ * script's own class, half of its changes would be committed, so it may finish. */
+static void refuse(lua_State *L, struct task *t)
+{
+  t->may_add_data = 1; /* the object's `state` may call us again */
+  if (gate_store_has_unreported(L)) {
+    lua_pop(L, 1);
+    return;
+  }
+  t->may_add_data = 0;
+  (void)lua_error(L);
+}
+
 void intake_check_disk(lua_State *L)
 {
   struct node *n = node_of(L);
-  const struct task *t = n->current;
+  struct task *t = n->current;
   if (t == nullptr || t->may_add_data || !n->gate.is_used || !is_clients_request(n, t))
     return;
   if (reserve_is_reached(n))
@@ -101,7 +115,7 @@ void intake_check_disk(lua_State *L)
     push_unavailable(L, "the node cannot write to its disk");
   else
     return;
-  (void)lua_error(L);
+  refuse(L, t);
 }
 
 void intake_check(lua_State *L)
@@ -111,7 +125,7 @@ void intake_check(lua_State *L)
   if (t == nullptr || t->may_add_data)
     return;
   if (may_be_full(n, L) && is_clients_request(n, t) && intake_push_refusal(L))
-    (void)lua_error(L);
+    refuse(L, t);
   if (n->gate.is_used)
     intake_check_disk(L);
   t->may_add_data = 1;

@@ -284,6 +284,16 @@ static int encode_proxy(struct encoder *c, int index)
   return result;
 }
 
+/* Whether the fields of a table with a metatable are private, as those of a dict are. */
+static bool is_opaque(const struct encoder *c, int index)
+{
+  (void)lua_getmetatable(c->L, index);
+  lua_rawgeti(c->L, LUA_REGISTRYINDEX, c->data->data_key);
+  const bool is_marked = lua_rawget(c->L, -2) == LUA_TBOOLEAN && !lua_toboolean(c->L, -1);
+  lua_pop(c->L, 2);
+  return is_marked;
+}
+
 static int encode_table(struct encoder *c, int index)
 {
   if (lua_getmetatable(c->L, index)) {
@@ -299,6 +309,8 @@ static int encode_table(struct encoder *c, int index)
       shared_fill(c->L, index);
       return encode_table(c, index);
     }
+    if (is_opaque(c, index))
+      return error_set(c->e, ": cannot encode an object of the library; take its contents from it");
     const enum value_twin twin = value_twin_of(c->L, index);
     if (twin == VALUE_RAW_TWIN)
       return encode_raw(c, index);

@@ -116,14 +116,17 @@ function Map:set(key, value, surplus)
   else
     intake.note_effect()
   end
-  if shelves[self] then
-    assert(replica.note_change(self)):note_key(key, value)
-  end
   local kind = type(value)
   if kind == "table" or kind == "userdata" then
+    if shelves[self] and not intake.is_loading then
+      intake.check_depth(value)
+    end
     value, self[HAS_COPIES] = copies.freeze(value), true
   elseif kind ~= "number" or value - value ~= 0 then -- finite numbers need no call
     expect.encodable("map:set", "a value", value)
+  end
+  if shelves[self] then
+    assert(replica.note_change(self)):note_key(key)
   end
   if self[MASK] == 0 and self[TABLES][1][key] == nil then
     self[ROOM] = self[ROOM] - 1

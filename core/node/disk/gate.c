@@ -179,9 +179,22 @@ static uint64_t start_syncs(struct gate *g, uint64_t last_stamp, struct failure 
 void gate_store_open(lua_State *L, struct durable *d)
 {
   struct gate *g = &d->node->gate;
+  g->store.look = luaL_ref(L, LUA_REGISTRYINDEX);
   g->store.commit = luaL_ref(L, LUA_REGISTRYINDEX);
   g->store.log = g->reserve.log = d;
   g->is_used = true;
+}
+
+bool gate_store_has_unreported(lua_State *L)
+{
+  const struct gate_store *s = &node_of(L)->gate.store;
+  if (!s->is_polled)
+    return false;
+  lua_rawgeti(L, LUA_REGISTRYINDEX, s->look);
+  lua_call(L, 0, 1);
+  const bool has_changed = lua_toboolean(L, -1);
+  lua_pop(L, 1);
+  return has_changed;
 }
 
 void gate_store_news(struct node *n)

@@ -40,9 +40,14 @@ void gate_after_sync(struct durable *d);
 
 /* --- the store ----------------------------------------------------------------------------- */
 
-/* Pops the function that commits the store's changes to the log `d`. It gets true if no message
- * waits for it, must not wait itself, and ends with gate_store_committed. Raises. */
+/* Pops two functions, which must not wait. The lower one commits the store's changes to the log `d`.
+ * It gets true if no message waits for it, and ends with gate_store_committed. The upper one
+ * answers gate_store_has_unreported. Raises. */
 void gate_store_open(lua_State *L, struct durable *d);
+
+/* Whether a gated object that does not report its changes has changed since the last commit. This
+ * runs the script's code, and raises. */
+[[nodiscard]] bool gate_store_has_unreported(lua_State *L);
 
 /* Notes a change of the script, which later messages wait for. */
 void gate_store_change(struct node *n);

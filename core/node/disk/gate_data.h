@@ -25,6 +25,7 @@ struct gated_log {
 struct gate_store {
   struct durable *log;  /* null until the store is open */
   int commit;           /* in the registry: the function that writes the changes to that log */
+  int look;             /* the same for the function that finds changes which nobody reports */
   uint64_t stamp;       /* of the oldest change that messages wait for, and no commit has; or 0 */
   bool has_own_change;  /* otherwise that change is only suspected, because of `is_polled` */
   bool has_news;        /* there may be any change that no commit has */

@@ -118,7 +118,7 @@ function Register:merge(state, surplus)
   end
   replica.note_change(self)
   if type(state) ~= "table" or json.is_array(state)
-    or (state.value == nil) ~= (state.stamp == nil) then
+    or (state.value == nil) ~= (state.stamp == nil) or state.stamp == nil and next(state) then
     expect.object(self, "merge")
     return malformed("lww_register", "an object with a value and a stamp, or without both", state)
   elseif state.stamp == nil then

@@ -91,7 +91,10 @@ local function owner_of(stored, key, by_name, dropped)
   local name, kind = key:match("^(.*) (.*)$")
   local owner = by_name[name]
   for _, other in ipairs(require("hearsay.sorted").keys(by_name)) do
-    if not owner and by_name[other].was == name then
+    if by_name[other].was == name and other ~= name and owner then
+      error(('"%s" cannot be the earlier name of "%s", since the script keeps "%s" too')
+        :format(name, other, owner.name), 0)
+    elseif by_name[other].was == name then
       owner = by_name[other]
     end
   end

@@ -21,6 +21,7 @@ local host = require "hearsay.host"
 ---@field load fun(self: any, source: hearsay.durable.Source) fills the object
 ---@field collect fun(self: any): boolean? adds pieces for all changes so far to the shelf, and
 ---   returns whether there were any
+---@field has_changed? fun(self: any): boolean for an opaque object: since it was last collected
 ---@field rewrite fun(self: any) replaces all pieces by the object's present contents
 
 ---@class hearsay.durable.shelf.Shelf
@@ -37,6 +38,8 @@ local host = require "hearsay.host"
 ---@field queue string[] the pieces for the next commit
 ---@field is_replacing? boolean whether those replace all earlier pieces
 ---@field first? integer the offset of the first of them, during such a commit
+---@field spare? integer if a form sets this offset, the pieces that a commit replaces stay until
+---   the next such commit, for a salvage. They begin there
 ---@field failure? any why the object could not be collected in the background
 local Shelf = {}
 Shelf.__index = Shelf

@@ -1,5 +1,6 @@
---- The form of an object with the methods `state` and `merge` in the store. Its only piece is its
+--- The form of an object with the methods `state` and `merge` in the store. Each piece is its
 --- whole state. That suits counters and registers, and is all that we know of a script's own class.
+--- The last piece counts, and the one before it stays in case the last is damaged.
 
 local host = require "hearsay.host"
 local json = require "hearsay.json"
@@ -32,6 +33,11 @@ function Form:collect()
   return is_new
 end
 
+---@return boolean
+function Form:has_changed()
+  return encode(self) ~= self.text
+end
+
 function Form:rewrite()
   self.text, self.shelf.is_changed = nil, true
   self:collect()
@@ -39,9 +45,10 @@ end
 
 ---@param source hearsay.durable.Source
 function Form:load(source)
-  local last
-  for piece in source.pieces do
-    last = piece
+  local last, next_offset = nil, 0
+  self.shelf.spare = 0
+  for piece, offset in source.pieces do
+    last, self.shelf.spare, next_offset = piece, next_offset, (offset or -1) + 1
   end
   local has_early_change = self.shelf.is_changed
   if last then

@@ -51,7 +51,8 @@ local function write_queues()
       shelf.queue = {}
     end
     if shelf.first then
-      store.file.logs:retain(shelf.key, shelf.first)
+      store.file.logs:retain(shelf.key, shelf.spare or shelf.first)
+      shelf.spare = shelf.spare and shelf.first
     end
     shelf.is_wanted, shelf.is_replacing, shelf.first = nil, nil, nil
   end
@@ -92,6 +93,16 @@ function store.save(shelf)
   return store.file.logs:sync()
 end
 
+---@return boolean
+local function has_unreported_change()
+  for _, shelf in ipairs(all) do
+    if shelf.is_loaded and shelf.is_gated and shelf.form.is_opaque and shelf.form:has_changed() then
+      return true
+    end
+  end
+  return false
+end
+
 -- Returns the names of the files in which release 0.18.0 has kept the script's objects.
 ---@return string[]
 local function find_old_files()
@@ -122,7 +133,7 @@ function store.open()
       .. "objects that were changed together may no longer agree", file.NAME)
   end
   store.file = opened
-  gate.open(opened.logs, store.commit)
+  gate.open(opened.logs, store.commit, has_unreported_change)
   return opened
 end
 

@@ -130,4 +130,17 @@ describe("a salvaged store", function()
       assert.same({ case[1][1] + 1, case[1][2] + 1, case[1][3] + 1 }, lab.ask(nodes, "read"))
     end)
   end
+
+  it("has the state before a damaged last one", function()
+    local nodes = lab.start([[local it = durable.keep("it", crdt.lww_register.new())
+      on("set", function(body) it:set("state" .. body.n) end)
+      on("read", function() return it:value() end)]])
+    for n = 1, 4 do
+      lab.ask(nodes, "set", { n = n })
+      nodes:restart("n0")
+    end
+    local bytes = nodes:file("n0", lab.STORE):gsub("state4", "STATE4")
+    assert.is_nil(lab.boot(nodes, { [lab.STORE .. "+salvage"] = bytes }))
+    assert.equal("state3", lab.ask(nodes, "read"))
+  end)
 end)

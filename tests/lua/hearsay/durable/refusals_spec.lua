@@ -45,3 +45,40 @@ it("a class with gate = false fails only its own save", function()
   assert.equal(13, select(2, nodes:ask("n0", { type = "spoil" })).code)
   assert.is_true(lab.ask(nodes, "add"))
 end)
+
+it("a request that has changed a class of the script is not cut in half by a full memory",
+  function()
+    local nodes = limits_lab.start({ "--max-memory", "4000000" }, lab.script([[
+      local own, done = { n = 0 }, durable.keep("done", dict.new())
+      function own:state() return { n = self.n } end
+      function own:merge(state) self.n = state.n end
+      durable.keep("own", own)
+      on("fill", function(body) done:set(body.key, body.key .. ("x"):rep(20000)) end)
+      on("pay", function() own.n = own.n + 1 done:set("paid", true) end)
+      on("get", function() return { own.n, done:get("paid") } end)]]),
+      { disk = true, strict = false })
+    local count, err = 0, nil
+    while not err and count < 1000 do
+      count = count + 1
+      err = select(2, nodes:ask("n0", { type = "fill", key = "k" .. count }))
+    end
+    assert.equal(11, err.code)
+    lab.ask(nodes, "pay")
+    assert.same({ 1, true }, lab.ask(nodes, "get"))
+  end)
+
+it("a dict is not sent with its private fields", function()
+  local nodes = lab.start([[on("get", function() return dict.new() end)]])
+  assert.matches("cannot encode an object", select(2, nodes:ask("n0", { type = "get" })).text)
+end)
+
+it("a register refuses the stored state of a counter", function()
+  local nodes = lab.start([[local it = durable.keep("it", crdt.g_counter.new())
+    on("add", function() it:add(4) end)]])
+  lab.ask(nodes, "add")
+  assert.matches("the state of another type",
+    (select(2, lab.deploy(nodes, 'durable.keep("it", crdt.lww_register.new())'))))
+  assert.matches('"it" cannot be the earlier name of "new"', (select(2, lab.deploy(nodes, [[
+    durable.keep("it", crdt.g_counter.new())
+    durable.keep("new", crdt.g_counter.new(), { was = "it" })]]))))
+end)
