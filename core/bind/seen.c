@@ -137,6 +137,18 @@ static void check_list(lua_State *L, int argument)
     bind_refuse(L, "seen", argument, "a list with only the keys 1, 2, ..");
 }
 
+/* Refuses a client's list before any of its values is added. */
+static void check_values(lua_State *L, int list)
+{
+  const int top = lua_gettop(L);
+  for (lua_Integer i = 1; lua_geti(L, list, i) != LUA_TNIL; i++) {
+    if (!lua_isinteger(L, top + 1))
+      bind_check_intake(L, "check_value", top + 1, push_text(L, top + 1));
+    lua_settop(L, top);
+  }
+  lua_settop(L, top);
+}
+
 /* Adds the values of the list at an absolute index. Returns how many were new. */
 static lua_Integer add_all(lua_State *L, struct set *s, int list, bool is_own)
 {
@@ -168,11 +180,14 @@ static int merge_as(lua_State *L, bool is_own)
 
 /*** Adds the elements of an array, or of another set. O(length).
  * @tparam table|seen array
- * @treturn integer the number of new values */
+ * @treturn integer the number of new values
+ * @raise as add */
 static int merge(lua_State *L)
 {
   bind_no_more(L, "seen:merge", 2);
   (void)check(L);
+  if (lua_istable(L, 2) && node_of(L) != nullptr && task_serves_client(node_of(L)))
+    check_values(L, 2);
   return merge_as(L, true);
 }
 

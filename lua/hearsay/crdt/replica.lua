@@ -155,11 +155,26 @@ function replica.name_and_value(where, what, object, count, name, value, surplus
   return name, value
 end
 
+---@type table<string, true?>?
+local peers
+
+---@param name string
+---@return boolean?
+local function is_peer(name)
+  if not peers and node_id() then
+    peers = {}
+    for _, id in ipairs(package.loaded.hearsay.peers) do
+      peers[id] = true
+    end
+  end
+  return peers and peers[name]
+end
+
 --- Reads the arguments `[name,] delta` of a counter's `add`. A delta that is no integer may come
 --- from a client, so it raises error 12, which becomes the reply.
 ---
 --- node.id counts as no name. A restarted node would count from 0 again under it, and its peers
---- would ignore the smaller number.
+--- would ignore the smaller number. A peer's id is refused, since its add would count twice.
 ---@param where string the method's name, for errors
 ---@param object any the method's `self`
 ---@param name any
@@ -179,6 +194,8 @@ function replica.name_and_delta(where, object, name, delta, surplus)
   elseif type(name) ~= "string" then
     expect.that(where, false, "a replica's id, a string", name,
       "After init, a node passes only the delta")
+  elseif is_peer(name) then
+    expect.that(where, false, "only a delta", name, "That node counts under a name of its own")
   end
   if math_type(delta) ~= "integer" then
     error(select(2, malformed("add", "a delta, an integer", delta)), 0)

@@ -35,6 +35,8 @@ local a_seen = {}
 function a_seen:add(value) end
 
 ---Adds the elements of an array, or of another set. O(length).
+---
+---Raises as add
 ---@param array table|hearsay.seen.seen
 ---@return integer # the number of new values
 function a_seen:merge(array) end

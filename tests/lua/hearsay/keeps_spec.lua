@@ -37,6 +37,18 @@ describe("a client's value", function()
     assert.equal(12, error_of(add, ("x"):rep(3900), options).code)
   end)
 
+  it("gets error 12 from a merge, which then adds none of the values", function()
+    local nodes = start("it.elements:merge({ 'a', value })", { nodes = 2 },
+      "it = m('crdt.g_set').new()")
+    assert.equal(12, select(2, nodes:ask("n0", { type = "go", value = nested(125) })).code)
+    assert.same({}, nodes:ask("n0", { type = "read" }).value)
+  end)
+
+  it("is not counted under the id of a peer", function()
+    assert.matches("That node counts under a name of its own",
+      error_of("m('crdt.g_counter').new():add('n1', value)", 5, { nodes = 2 }).text)
+  end)
+
   it("is not refused by a set when it comes from a peer, who has acknowledged it", function()
     assert.is_nil(error_of([[if msg.src == "n0" then m("seen").new():add(value)
       else assert(node.rpc("n1", msg.body)) end]], nested(125), { nodes = 2 }))
