@@ -4,7 +4,7 @@
 --
 -- Idea: a node sends each new value to each neighbour, until that neighbour answers.
 -- Cost: a request and its ack for each value and link.
--- Weakness: requests pile up in a partition, and a node needs a disk to survive a restart.
+-- Weakness: requests pile up in a partition, and a restart ends the retries of its node.
 -- `hearsay new 3c --solution` adds batches, longer pauses, and repair after a restart.
 
 local durable = require "hearsay.durable"
@@ -25,14 +25,6 @@ local function deliver(id, value)
     end
   until ack
 end
-
-node.on_init(function() -- the others may lack what was on the disk
-  for _, value in ipairs(values:values()) do
-    for _, id in ipairs(node.peers) do
-      node.spawn(deliver, id, value)
-    end
-  end
-end)
 
 node.on("broadcast", { message = "any" }, function(msg) -- from a client or a neighbour
   if values:add(msg.body.message) then

@@ -4,8 +4,7 @@
 -- Idea: once a window the first node sends each other node a batch of all that it has not acked.
 -- That node answers with its own batch, just before the next round. Each batch is also an ack.
 -- Cost: 2(n-1) messages a window, even if nothing is new.
--- Weakness: it needs its hub, and a disk for restarts. `hearsay new 3e --solution` adds failover
--- and repair, bounds each message, measures the round trip, and is silent when idle.
+-- Weakness: it needs its hub, and a disk for restarts. `hearsay new 3e --solution` needs neither.
 
 local durable = require "hearsay.durable"
 local node = require "hearsay"
@@ -16,8 +15,7 @@ local parameters = node.parameters({
   lead = 0.45, -- seconds that a round trip to the hub may take, also on a busy machine
 }, ...)
 
--- The values are in the order of their arrival, so a count says which ones a node has.
-local values = durable.keep("values", seen.new())
+local values = durable.keep("values", seen.new()) -- in order, so a count says which a node has
 local acked, received = {}, {} -- by node: how many of our values it has, and we of its values
 
 local function send_batch(id)

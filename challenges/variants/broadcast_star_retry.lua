@@ -26,24 +26,26 @@ local function send(neighbour, value)
   while not node.rpc(neighbour, { type = "share", value = value }, timeout:next()) do end
 end
 
-local function pass_on(value, from)
-  for _, neighbour in ipairs(neighbours) do
-    if neighbour ~= from then
-      node.spawn(send, neighbour, value)
+local function add(value, from)
+  if values:add(value) then
+    for _, neighbour in ipairs(neighbours) do
+      if neighbour ~= from then
+        node.spawn(send, neighbour, value)
+      end
     end
   end
 end
 
-local function add(value, from)
-  if values:add(value) then
-    pass_on(value, from)
+local function send_all(neighbour, list)
+  for _, value in ipairs(list) do
+    send(neighbour, value)
   end
 end
 
 node.on_init(function()
   neighbours = topology.star(node.ids)[node.id]
-  for _, value in ipairs(values:values()) do -- the others may lack what was on the disk
-    pass_on(value)
+  for _, neighbour in ipairs(#values > 0 and neighbours or {}) do
+    node.spawn(send_all, neighbour, values:values()) -- it may lack what was on the disk
   end
 end)
 

@@ -19,6 +19,13 @@ describe("on a disk", function()
   end
 end)
 
+it("broadcast_plain_retry has its values after a restart", function()
+  local nodes = testing.start("challenges/variants/broadcast_plain_retry.lua", { disk = true })
+  assert(nodes:ask("n0", { type = "broadcast", message = 7 }))
+  nodes:restart("n0")
+  assert.same({ 7 }, nodes:ask("n0", { type = "read" }).messages)
+end)
+
 describe("after all nodes were killed, the others get the write of a node that was cut off,",
   function()
     local json = require "hearsay.json"
@@ -31,9 +38,9 @@ describe("after all nodes were killed, the others get the write of a node that w
         read = { type = "txn", txn = { { "r", 1, json.null } } }, field = "txn",
         value = { { "r", 1, 7 } } },
     }
-    for _, name in ipairs({ "broadcast_hyparview", "broadcast_plain_retry",
-      "broadcast_plain_rounds", "broadcast_star_retry", "broadcast_tree4_queue", "counter_plain",
-      "txn_gossiped_snapshots", "txn_last_writer_wins" }) do
+    for _, name in ipairs({ "broadcast_hyparview", "broadcast_plain_rounds",
+      "broadcast_star_retry", "broadcast_tree4_queue", "counter_plain", "txn_gossiped_snapshots",
+      "txn_last_writer_wins" }) do
       it("in " .. name, function()
         local kind, ids = KINDS[name:match("^%a+")], { "n0", "n1", "n2" }
         local nodes = testing.start(("challenges/variants/%s.lua"):format(name),

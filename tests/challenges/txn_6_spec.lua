@@ -163,10 +163,10 @@ describe("transactions by last writer wins", function()
       must_be_valid)
   end)
 
-  it("are not causal, and a killed node gets nothing back", function()
+  it("are not causal, and a killed node without a disk gets nothing back", function()
     assert.is_true(any_seed(WINS, NETWORK .. "--node-count 3 --consistency-models causal ",
       function(results) return results.workload["beyond-elle"][1] == "G-causal" end))
-    assert.is_true(any_seed(WINS, KILLS .. "--node-count 3 ",
+    assert.is_true(any_seed(WINS .. " durable=false", KILLS .. "--node-count 3 ",
       function(results) return results.converged["valid?"] == false end))
   end)
 end)

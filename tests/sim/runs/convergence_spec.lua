@@ -14,7 +14,8 @@ local apart = {
   -- Nodes that never retry.
   { "tests/sim/broken/txn_no_causality", REGISTERS .. "--nemesis loss --nemesis-interval 2 " },
   { "challenges/variants/txn_last_writer_wins",
-    REGISTERS .. "--nemesis kill --nemesis-interval 2 --seed 2 " },
+    REGISTERS .. "--nemesis kill --nemesis-interval 2 --seed 2 ",
+    " durable=false" },
 }
 
 local together = {
@@ -28,7 +29,7 @@ local together = {
 }
 
 local function run(case, more)
-  return bench.run(case[1] .. ".lua", THREE .. " " .. case[2] .. (more or ""))
+  return bench.run(case[1] .. ".lua" .. (case[3] or ""), THREE .. " " .. case[2] .. (more or ""))
 end
 
 describe("nodes come apart, which only --converge shows:", function()
