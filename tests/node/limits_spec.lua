@@ -43,15 +43,13 @@ describe("limits of ./node:", function()
     local bodies = ask("--max-memory 8000000", [[
       local json, seen = require "hearsay.json", require "hearsay.seen"
       local values, pad = seen.new(), ("x"):rep(10000)
-      node.on("merge", function()
-        for i = 1, 100 do
-          local list = {}
-          for k = 1, 100 do list[k] = i .. " " .. k .. pad end
-          list[101] = print -- no value of JSON
-          pcall(values.merge, values, list)
-        end
-        return { type = "merge_ok", kept = #values }
-      end)
+      for i = 1, 100 do -- a client's list would be refused before its first value is added
+        local list = {}
+        for k = 1, 100 do list[k] = i .. " " .. k .. pad end
+        list[101] = print -- no value of JSON
+        pcall(values.merge, values, list)
+      end
+      node.on("merge", function() return { type = "merge_ok", kept = #values } end)
       node.on("encode", function()
         values = seen.new()
         collectgarbage()
