@@ -84,9 +84,10 @@ static int add_value(lua_State *L, const struct set *s, int index, bool checks_i
   return result >= 0 ? result : luaL_error(L, "out of memory");
 }
 
+/* A set that is not gated also takes values from peers. But no peer has stored that of a client. */
 static void tell_store(lua_State *L, const struct set *s, bool is_own)
 {
-  if (is_own && s->is_gated)
+  if (is_own && (s->is_gated || task_serves_client(node_of(L))))
     gate_store_change(node_of(L));
   else
     gate_store_news(node_of(L));

@@ -1,5 +1,5 @@
---- A plain map from strings to JSON values, which `durable.keep` can store, and which can be the
---- `state` of hearsay.raft. Both write it in the background, so it may be large.
+--- A plain map from strings to JSON values, which you can either store with `durable.keep`, or
+--- make the `state` of hearsay.raft. Both write it in the background, so it may be large.
 ---
 ---     local stock = durable.keep("stock", dict.new())
 ---
@@ -126,7 +126,12 @@ function Map:set(key, value, surplus)
     expect.encodable("map:set", "a value", value)
   end
   if shelves[self] then
-    assert(replica.note_change(self)):note_key(key)
+    local form = assert(replica.note_change(self))
+    form:note_key(key)
+    local old = value == nil and self:get(key)
+    if old then
+      form:note_removal(#key + #json.encode(old))
+    end
   end
   if self[MASK] == 0 and self[TABLES][1][key] == nil then
     self[ROOM] = self[ROOM] - 1

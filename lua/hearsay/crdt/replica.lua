@@ -53,6 +53,21 @@ function replica.life()
   return life
 end
 
+---@type table<any, string?>
+local owners = setmetatable({}, { __mode = "k" })
+
+--- Notes which function restores an object after a restart. Raises if another one does, since the
+--- object would then get its changes twice.
+---@param object any
+---@param where string
+function replica.note_owner(object, where)
+  if owners[object] and owners[object] ~= where then
+    require("hearsay.internal.misuse").raise("Raft stores its state itself, so do not give that "
+      .. "object to durable.keep")
+  end
+  owners[object] = where
+end
+
 --- Call this in each method that changes an object, also in `merge`, before it changes anything. If
 --- the object is stored, the node's messages then wait until the change is on disk. Raises error 11
 --- if the disk cannot take a client's change.

@@ -20,7 +20,7 @@ local MOVED = "-0.18"
 
 local UNCLAIMED = "%s has an object of release 0.18.0, which this script does not keep. If you "
   .. 'have renamed it, write durable.keep("NEW", object, { was = "%s" }). To delete it, write '
-  .. 'durable.drop("%s"). If it is a log of your own, open it in node.on_init'
+  .. 'durable.drop("%s"). Move a backup out of the folder, and open a log of your own in on_init'
 
 local import = {}
 
@@ -32,6 +32,17 @@ local function read(old, offset)
   host.next_slice()
   local entries, _, after = old:read(DATA, offset, 1)
   return json.encode(entries):match("^%[%[%d+,(.*)%]%]$"), after
+end
+
+---@param old hearsay.log.log
+---@return boolean
+local function has_only_our_keys(old)
+  for _, key in ipairs(old:keys()) do
+    if key ~= DATA and key ~= CHUNKS then
+      return false
+    end
+  end
+  return true
 end
 
 -- Returns the last offset of a file's data, or nil if it has none, and whether the data has moved.
@@ -96,7 +107,7 @@ function import.load(stored, shelf, name)
     error(damage and shelf.form.kind == "map" and damage .. ". Restore a backup. Or move the file "
       .. "away, and the node gets the map from its peers" or why, 0)
   end
-  local last = find_end(old)
+  local last = has_only_our_keys(old) and find_end(old)
   if not last then
     old:close()
     return false
@@ -138,33 +149,23 @@ function import.refuse_moved(file_names)
   end
 end
 
----@param old hearsay.log.log
----@return boolean
-local function has_only_our_keys(old)
-  for _, key in ipairs(old:keys()) do
-    if key ~= DATA and key ~= CHUNKS then
-      return false
-    end
-  end
-  return true
-end
-
---- Looks at files that the script has neither kept nor opened. Empties those whose object it drops,
---- and raises if another one has an object.
+--- Looks at files that the script has neither kept nor opened, and empties those whose object it
+--- drops or the store has. Returns why the node must not start, if another one has an object.
 ---@param file_names string[]
 ---@param dropped table<string, true?>
----@param open_store fun(): hearsay.durable.file.File
-function import.settle_rest(file_names, dropped, open_store)
+---@param store hearsay.durable.store
+---@return string?
+function import.settle_rest(file_names, dropped, store)
   for _, name in ipairs(file_names) do
     local old, object = log.open(name, { gate = false }), shelves.name_of(name)
-    local has_object = old and has_only_our_keys(old) and find_end(old)
-    if old and has_object and dropped[object] then
-      node.spawn(retire, open_store(), old)
+    local last = old and has_only_our_keys(old) and find_end(old)
+    if old and last and (dropped[object] or store.file and is_imported(store.file, name, last)) then
+      node.spawn(retire, store.open(), old)
     elseif old then
       old:close()
-    end
-    if has_object and not dropped[object] then
-      error(UNCLAIMED:format(name, object, object), 0)
+      if last then
+        return UNCLAIMED:format(name, object, object)
+      end
     end
   end
 end

@@ -132,6 +132,13 @@ function Form:note_key(key, value)
   end
 end
 
+--- Counts a removed value as waste, so that removing data frees the disk.
+---@param bytes integer
+function Form:note_removal(bytes)
+  bytes = math.min(bytes, self.base_bytes)
+  self.base_bytes, self.later_bytes = self.base_bytes - bytes, self.later_bytes + bytes
+end
+
 --- Call this before all keys are removed.
 function Form:note_clear()
   self.must_rewrite = true

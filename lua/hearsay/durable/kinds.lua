@@ -81,6 +81,17 @@ local function apply_dots(into, changes)
   end
 end
 
+-- Tells a set's callbacks of all its elements. A queue of them would take more memory than the set.
+---@param set hearsay.crdt.or_set.ORSet
+local function report_loaded(set)
+  local changes = set["hearsay.changes"]
+  if changes and next(set.entries) then
+    local next_text = each(require("hearsay.sorted").keys(set.entries))
+    changes.backlog = function() return next_text(), true end
+    changes:deliver()
+  end
+end
+
 -- A change is [the element's text, its dots], [the element's text] for a removal, or [false, the
 -- version vector]. Release 0.18.0 stored a whole state, which is an object.
 --
@@ -118,12 +129,13 @@ kinds["hearsay.or_set"] = {
         end
       end
     end
-    if next(set.seen.counts) or set["hearsay.changes"] then
-      host.next_slice(true)
+    host.next_slice(true)
+    if next(set.seen.counts) then
       set:merge(stored:state())
     else
       set.entries = stored.entries
       set.seen:merge(stored.seen:state())
+      report_loaded(set)
     end
   end,
 }

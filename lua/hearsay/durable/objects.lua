@@ -10,6 +10,7 @@ local store = require "hearsay.durable.store"
 -- The library's classes that call replicas.note_change, and are stored as a whole.
 local IS_SMALL = { ["hearsay.g_counter"] = true, ["hearsay.pn_counter"] = true,
   ["hearsay.lww_register"] = true }
+local READS = { "all", "get", "has", "keys", "parts", "value" }
 
 ---@class hearsay.durable.objects
 local objects = { save = store.save }
@@ -55,6 +56,33 @@ local function add(shelf, object, form)
   return function() store.load(shelf) end
 end
 
+-- Makes the script's reads of an object raise, until the result is called. They would miss the
+-- stored data.
+---@param object any
+---@return function allow_reads
+local function forbid_reads(object)
+  local is_ours = type(object) == "table" and tostring(class_name(object)):find("^hearsay%.")
+  local names = {}
+  for _, name in ipairs(is_ours and READS or {}) do
+    local method = rawget(getmetatable(object), name)
+    if method and rawget(object, name) == nil then
+      table.insert(names, name)
+      object[name] = function(self, ...)
+        local misuse = require "hearsay.internal.misuse"
+        if not rawget(node, "id") and misuse.is_users_call(2) then
+          misuse.raise(name .. ": this object is loaded at init, so read it in node.on_init")
+        end
+        return method(self, ...)
+      end
+    end
+  end
+  return function()
+    for _, name in ipairs(names) do
+      object[name] = nil
+    end
+  end
+end
+
 --- Implements durable.keep.
 ---@param file string
 ---@param object any
@@ -62,7 +90,9 @@ end
 function objects.keep(file, object, was)
   local shelf = shelves.new(file, true)
   shelf.was = was and shelves.name_of(was)
-  table.insert(startup.loads, add(shelf, object, form_of(shelf, object)))
+  local load = add(shelf, object, form_of(shelf, object))
+  table.insert(startup.loads, forbid_reads(object))
+  table.insert(startup.loads, load)
 end
 
 --- Implements durable.replica.

@@ -50,9 +50,10 @@ local function write_queues()
     if shelf.queue[1] then
       shelf.queue = {}
     end
-    if shelf.first then
-      store.file.logs:retain(shelf.key, shelf.spare or shelf.first)
-      shelf.spare = shelf.spare and shelf.first
+    local first = shelf.first
+    if first then
+      store.file.logs:retain(shelf.key, shelf.spare or first)
+      shelf.spare = shelf.spare and first
     end
     shelf.is_wanted, shelf.is_replacing, shelf.first = nil, nil, nil
   end
@@ -140,7 +141,11 @@ end
 --- Raises if one of these files has an object of release 0.18.0 that the script does not drop.
 ---@param file_names string[] logs that the script has not opened
 function store.settle_old_files(file_names)
-  require("hearsay.durable.import").settle_rest(file_names, dropped, store.open)
+  local why = require("hearsay.durable.import").settle_rest(file_names, dropped, store)
+  if why then
+    all = {} -- an object that had stored its first state could no longer take over that file
+    error(why, 0)
+  end
 end
 
 -- Loads an object from the store's file. After a salvage, it writes the object again without gaps.

@@ -20,6 +20,14 @@ local function is_users(at)
     and (not at.source:find("lua/hearsay/") or at.source:find("_spec%.lua$") ~= nil)
 end
 
+--- Whether the function at this level of the caller's stack is the user's.
+---@param level integer
+---@return boolean
+function misuse.is_users_call(level)
+  local at = getinfo(level + 1, "Sl")
+  return at ~= nil and is_users(at)
+end
+
 --- Returns the innermost line of the user's code at which a coroutine waits, as in "mine.lua:8".
 ---@param task thread
 ---@return string? # nil if only the library is on its stack

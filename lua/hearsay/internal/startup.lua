@@ -169,7 +169,9 @@ local function refuse_old_files()
   end
   local names = {}
   for name in (host.find_logs("data") .. host.find_logs("cells")):gmatch("[^\0]+") do
-    table.insert(names, name)
+    if name:find("%.log$") or not name:find(".", 1, true) then -- not a copy, such as set.log.bak
+      table.insert(names, name)
+    end
   end
   if names[1] then
     table.sort(names)

@@ -1,8 +1,8 @@
 ---@meta hearsay.dict
 -- Written by `make docs`.
 
----A plain map from strings to JSON values, which `durable.keep` can store, and which can be the
----`state` of hearsay.raft. Both write it in the background, so it may be large.
+---A plain map from strings to JSON values, which you can either store with `durable.keep`, or
+---make the `state` of hearsay.raft. Both write it in the background, so it may be large.
 ---
 ---    local stock = durable.keep("stock", dict.new())
 ---

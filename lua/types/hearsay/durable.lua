@@ -23,8 +23,9 @@
 local durable = {}
 
 ---Keeps an object on disk, if `node.has_disk`, and returns the object. Without a disk it does
----nothing. The object is loaded before any function of `node.on_init` runs. Call this in the
----script's main part.
+---nothing. Call this in the script's main part. The object is loaded at `init`, before any
+---function of `node.on_init` runs, so the main part cannot read it. Keep nothing that Raft's
+---`apply` changes, since Raft applies its log again after a restart.
 ---
 ---The library's objects write only their changes. An object of your own class needs the methods
 ---`state()`, which returns JSON, and `merge(state)`. The node encodes its state before messages

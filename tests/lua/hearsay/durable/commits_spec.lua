@@ -220,3 +220,22 @@ describe("a disk that fills up", function()
     assert.matches("its disk is full.*its disk has room again", nodes:log("n0"))
   end)
 end)
+
+it("a client's value is on disk even if it bypasses gossip's add", function()
+  local nodes = lab.start([[local spread = require("hearsay.gossip").start { policy = "push" }
+    on("add", function() spread.values:add(7) end)
+    on("read", function() return #spread.values end)]])
+  lab.ask(nodes, "add")
+  nodes:restart("n0")
+  assert.equal(1, lab.ask(nodes, "read"))
+end)
+
+it("the callbacks of an or_set hear of each loaded element once", function()
+  local nodes = lab.start([[local set, heard = durable.keep("set", crdt.or_set.new()), {}
+    set:on_change(function(element, is_there) table.insert(heard, { element, is_there }) end)
+    on("add", function() set:add("b") set:add("a") set:add("c") set:remove("c") end)
+    on("read", function() return heard end)]])
+  lab.ask(nodes, "add")
+  nodes:restart("n0")
+  assert.same({ { "a", true }, { "b", true } }, lab.ask(nodes, "read"))
+end)

@@ -100,3 +100,20 @@ it("a dict that is changed and cleared during its compaction keeps its last cont
     assert.same(before, lab.ask(nodes, "read"))
   end
 end)
+
+it("removing the keys of a dict frees their room on disk #slow", function()
+  local nodes = lab.start([[local values = durable.keep("values", dict.new())
+    on("set", function(body)
+      for i = body.from, body.from + 99 do
+        values:set("k" .. i, body.size and ("x"):rep(body.size))
+      end
+    end)]])
+  for _, size in ipairs({ 10000, false }) do
+    for from = 0, 1900, 100 do
+      lab.ask(nodes, "set", { from = from, size = size or nil })
+      nodes:run(0.5)
+    end
+  end
+  nodes:run(5)
+  assert.is_true(#nodes:file("n0", lab.STORE) < 5e6)
+end)

@@ -71,6 +71,17 @@ describe("the files of release 0.18.0", function()
     end
   end)
 
+  it("are found by `was` after such a refusal, and beside a backup", function()
+    local script = [[local set = durable.keep("new", seen.new(), { was = %s })
+      set:add(9)
+      on("read", function() return #set end)]]
+    local nodes = lab.start(script:format("nil"))
+    assert.truthy(lab.boot(nodes, { ["set.log"] = files["set.log"],
+      ["set.log.bak"] = files["set.log"] }))
+    nodes:run(1)
+    assert.equal(4, lab.ask(lab.deploy(nodes, script:format('"set"')), "read"))
+  end)
+
   it("are emptied by durable.drop", function()
     local nodes = lab.start('durable.drop("set")')
     assert.is_nil(lab.boot(nodes, { ["set.log"] = files["set.log"] }))

@@ -82,3 +82,19 @@ it("a register refuses the stored state of a counter", function()
     durable.keep("it", crdt.g_counter.new())
     durable.keep("new", crdt.g_counter.new(), { was = "it" })]]))))
 end)
+
+it("the main part may fill a kept object, but not read it", function()
+  local keep = 'local it = durable.keep("it", crdt.or_set.new()) it:remove("a")\n'
+  assert.is_false(lab.ask(lab.start(keep .. 'on("has", function() return it:has("a") end)'), "has"))
+  assert.error_matches(function() lab.start(keep .. 'it:has("a")') end,
+    "lua:8: has: this object is loaded at init")
+end)
+
+it("the state of Raft cannot also be kept", function()
+  local keep = 'durable.keep("it", it)\n'
+  local raft = 'require("hearsay.raft").start { state = it, apply = print }\n'
+  for _, both in ipairs({ keep .. raft, raft .. keep }) do
+    assert.error_matches(function() lab.start("local it = dict.new()\n" .. both) end,
+      "Raft stores its state itself")
+  end
+end)
