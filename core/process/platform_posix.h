@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "node/platform.h"
+#include "process/stale_replies.h"
 #include "process/storage_posix.h"
 #include "wire/lines.h"
 
@@ -18,6 +19,7 @@ struct posix {
   int other;           /* one more descriptor for posix_wait, or -1 */
   void (*other_is_readable)(void);
   struct storage storage;
+  struct stale_replies stale_replies;
   struct platform_vtable vtable;
 };
 
