@@ -1,5 +1,5 @@
 --- Reduces Lua source to the text that decides what it does. Two sources with the same bare text
---- differ only in their comments and in the amount of white space.
+--- differ only in their comments and in their white space.
 
 local host = package.loaded["hearsay.host"] -- only a node has this module, and a watchdog
 
@@ -28,8 +28,11 @@ local function quoted_string_end(source, at)
   return found or #source
 end
 
--- Returns the position of the last byte of the comment, string or other piece of code that begins
--- at `at`, and whether it is a comment.
+-- The patterns of the other tokens that may be longer than one byte.
+local TOKENS = { "^[%a_][%w_]*", "^%.?%d[%w.]*", "^%.+", "^[=~<>]=", "^<<", "^>>", "^//", "^::" }
+
+-- Returns the position of the last byte of the comment or token that begins at `at`, and whether it
+-- is a comment.
 ---@param source string
 ---@param at integer
 ---@return integer
@@ -40,8 +43,13 @@ local function piece_end(source, at)
   elseif source:find("^[\"']", at) then
     return quoted_string_end(source, at), false
   end
-  local _, word_end = source:find("^[^%s\"'[-]+", at)
-  return word_end or long_string_end(source, at) or at, false
+  for _, pattern in ipairs(TOKENS) do
+    local _, last = source:find(pattern, at)
+    if last then
+      return last, false
+    end
+  end
+  return long_string_end(source, at) or at, false
 end
 
 ---@param source string

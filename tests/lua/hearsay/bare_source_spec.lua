@@ -8,6 +8,12 @@ describe("the bare text of a source", function()
       bare("-- it's\nlocal  a --[==[ ]] \n ]==] = b - 1 -- \"\r\n\treturn a[1] --"))
   end)
 
+  it("ignores the spaces between tokens, unless they separate two", function()
+    assert.equal(bare("total=f(a,b.c)..'x'if t[1]<=-0.5 then end"),
+      bare("total = f( a, b . c ) .. 'x' if t[ 1 ] <= - 0.5 then end"))
+    assert.not_equal(bare("local a b = 1"), bare("local ab = 1"))
+  end)
+
   it("keeps what only looks like a comment", function()
     for _, source in ipairs({ 'x = "-- %s"', "x = '\\'-- %s'", 'x = "\\\\" .. "-- %s"',
       "x = [=[ ]] -- %s ]=]", "--[[ a ]] x = %s", "--[ a\nx = %s", "x = a - -%s" }) do
