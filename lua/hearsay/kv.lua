@@ -37,6 +37,8 @@ local node = require "hearsay"
 local retry = require "hearsay.retry"
 local take_options = require "hearsay.take_options"
 
+require("hearsay.internal.cluster").note_use_of_services()
+
 local Store = { __name = "hearsay.kv" }
 Store.__index = Store
 Store.__hearsay_data = false
@@ -236,7 +238,8 @@ function Store:change(key, fn, default, is_repeatable)
     local value, err, is_refused = self:try(key, see, default, attempt)
     if value == nil and not err.definite then
       in_doubt = err
-    elseif is_refused and is_repeatable then
+    elseif is_refused and is_repeatable and err.name ~= "abort" then
+      -- `abort` leaves no doubt, since it comes from a service that refuses all writes.
       refused = err
     end
     return value, err

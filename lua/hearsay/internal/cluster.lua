@@ -103,6 +103,14 @@ function cluster.note_all_started()
   cluster.all_started_at = -math.huge
 end
 
+--- Tells a live host that the script uses the services, so that its status shows before the first
+--- write whether they would refuse it.
+function cluster.note_use_of_services()
+  if host and host.is_live then
+    host.report_serving("the services", "uses the services")
+  end
+end
+
 -- Maelstrom numbers all messages of a run from 0, in the envelope's `id`. It injects no fault until
 -- each node has got its init and answered it, which takes two messages for each node. So a lower
 -- number proves that the cluster is only starting. After that many messages, the other nodes run,

@@ -198,6 +198,14 @@ describe("kv.ensure", function()
     assert.equal("precondition_failed", reply.error.name)
   end)
 
+  it("ensure passes on the definite error of a service that refuses all writes", function()
+    local nodes = start({ nodes = 2 })
+    nodes:ask("n1", { type = "answer", read = { type = "read_ok", value = 1 },
+      cas = errors.body(errors.new("abort")) })
+    local reply = nodes:ask("n0", { type = "count", store = "fake", method = "ensure" }, 20)
+    assert.same({ "abort", true }, { reply.error.name, reply.error.definite })
+  end)
+
   it("ends as the function says, but with what is in doubt once a cas timed out", function()
     local nodes = start({ nodes = 2 })
     nodes:ask("n1", { type = "answer", read = { type = "read_ok", value = 1 } }) -- no cas
