@@ -21,6 +21,7 @@ local function items_of(key)
 end
 
 node.on("add", { cart = "string", item = "any" }, function(msg)
+  nesting.check({ items_of(msg.body.cart), msg.body.item }, 2) -- a reply must fit the whole cart
   carts:add(msg.body.cart, msg.body.item)
   return { type = "add_ok" }
 end)
@@ -34,7 +35,7 @@ node.on("checkout", { cart = "string", order = "any" }, function(msg)
   local order = json.encode({ msg.body.cart, msg.body.order }, true)
   if not carts:has(order) then
     local items = items_of(msg.body.cart)
-    nesting.check(items) -- refuses a cart that no reply can carry
+    nesting.check(items) -- adds at different nodes may have made it too long for a reply
     carts:put(order, items, { ttl = 24 * 3600 })
     carts:remove(msg.body.cart)
   end

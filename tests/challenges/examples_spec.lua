@@ -36,6 +36,17 @@ describe("the example", function()
     end
   end)
 
+  it("cart takes no more items than a reply can carry", function()
+    local nodes = testing.start("challenges/examples/cart.lua",
+      { nodes = 2, disk = true, max_line = 20000 })
+    local function add(name)
+      return nodes:ask("n0", { type = "add", cart = "bob", item = name:rep(12000) })
+    end
+    assert(add("a"))
+    assert.equal(12, select(2, add("b")).code)
+    assert.equal(1, #nodes:ask("n0", { type = "checkout", cart = "bob", order = 1 }).items)
+  end)
+
   it("cart keeps its items in a checkout on a full disk", function()
     local nodes = testing.start("challenges/examples/cart.lua",
       { nodes = 2, disk = true, strict = false })
