@@ -42,7 +42,8 @@ function cluster.start(plan, latency)
     table.insert(args, "topology=" .. plan.topology)
   end
   local nodes = limits_lab.start(plan.limits, subject.script, { nodes = plan.nodes, args = args,
-    seed = plan.seed, latency = latency, latency_dist = plan.latency_dist, strict = true })
+    seed = plan.seed, latency = latency, latency_dist = plan.latency_dist, strict = true,
+    disk = subject.survives.disk })
   local self = setmetatable({ plan = plan, nodes = nodes, world = nodes.world, ids = nodes.ids,
     latency = latency, random = randoms.stream(plan.seed, "load"), load_factor = 1,
     filler = ("x"):rep(plan.bytes - 6), writes = {}, acknowledged = {}, refills = 0 }, Cluster)
