@@ -1,4 +1,4 @@
---- Runs two services on three hosts, each with its own server of NATS, and cuts the links between
+--- Runs four services on three hosts, each with its own server of NATS, and cuts the links between
 --- the hosts: make test-cut-links. The status must name each cut, and be healthy again once the
 --- link is back. In the end every node must have every acknowledged write.
 --
@@ -9,6 +9,7 @@ if not os.execute("tests/live/hosts check") then
 end
 
 local json = require "hearsay.json"
+local lists = require "sim.base.lists"
 local shell = dofile("tests/helpers/shell.lua")
 
 local PATIENCE = 120 -- seconds to wait for anything
@@ -20,24 +21,45 @@ local folder = shell.output("mktemp -d /run/cut-links.XXXXXX") -- it ends with t
 
 ---@class tests.live.Service
 ---@field name string the name of its cluster
----@field script string
+---@field script string its path
 ---@field write fun(value: integer): table
 ---@field has fun(ask: fun(body: table): table, value: integer): boolean
 ---@field acknowledged integer[]
 
----@type tests.live.Service[]
-local services = {
-  { name = "gossip", script = "broadcast_3e.lua", acknowledged = {},
+-- Saves a script of the tutorial, and returns its path.
+---@param name string
+---@return string
+local function from_tutorial(name)
+  local source = shell.read("challenges/TUTORIAL.md"):match("\n```lua " .. name .. "\n(.-)```")
+  local file <close> = assert(io.open(folder .. "/" .. name, "w"))
+  assert(file:write(source))
+  return folder .. "/" .. name
+end
+
+---@param name string
+---@param script string
+---@return tests.live.Service
+local function broadcast(name, script)
+  return { name = name, script = script, acknowledged = {},
     write = function(value) return { type = "broadcast", message = value } end,
     has = function(ask, value)
-      for _, found in ipairs(ask({ type = "read" }).messages or {}) do
-        if found == value then
-          return true
-        end
-      end
-      return false
+      return lists.find(ask({ type = "read" }).messages or {},
+        function(found) return found == value end) ~= nil
+    end }
+end
+
+---@type tests.live.Service[]
+local services = {
+  broadcast("gossip", root .. "/challenges/broadcast_3e.lua"),
+  broadcast("retry", from_tutorial("retry.lua")), -- it needs the topology message
+  { name = "log", script = from_tutorial("log.lua"), acknowledged = {},
+    write = function(value) return { type = "send", key = "k" .. value, msg = value } end,
+    has = function(ask, value)
+      local key = "k" .. value
+      local records = (ask({ type = "poll", offsets = { [key] = 0 } }).msgs or {})[key] or {}
+      return records[1] ~= nil and records[1][2] == value
     end },
-  { name = "raft", script = "lin_kv.lua", acknowledged = {},
+  { name = "raft", script = root .. "/challenges/lin_kv.lua", acknowledged = {},
     write = function(value) return { type = "write", key = value, value = value } end,
     has = function(ask, value) return ask({ type = "read", key = value }).value == value end },
 }
@@ -162,8 +184,8 @@ end
 for _, service in ipairs(services) do
   for _, host in ipairs(HOSTS) do
     assert(os.execute(("mkdir -p %s/h%d && cd %s/h%d && %s/tests/live/hosts on %d %s/live node "
-      .. "--nats %s --cluster %s --id n%d -- %s/node %s/challenges/%s >%s 2>&1 &"):format(folder,
-      host, folder, host, root, host, root, SERVERS, service.name, host - 1, root, root,
+      .. "--nats %s --cluster %s --id n%d -- %s/node %s >%s 2>&1 &"):format(folder,
+      host, folder, host, root, host, root, SERVERS, service.name, host - 1, root,
       service.script, log_of(service, host))))
   end
 end
