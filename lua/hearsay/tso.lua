@@ -15,6 +15,8 @@ local errors = require "hearsay.errors"
 local expect = require "hearsay.internal.expect"
 local node = require "hearsay"
 
+require("hearsay.internal.cluster").note_use_of_services()
+
 local tso = {}
 
 --- Requests the next timestamp. Waits for a round trip, so call it in a handler or a coroutine.

@@ -201,13 +201,24 @@ local function publish(self, dest, line, body)
   return self.connection:send(subject, inbox and body or line)
 end
 
+--- What to do about a reply that is too long.
+cluster.LONG_REPLY_REMEDY = "Raise max_payload in nats.conf, or let the script return less at once"
+
+--- Returns the body of the error that replaces a reply which is too long.
+-- @tparam string why the reply's length and the limit
+-- @treturn table
+function cluster.long_reply_error(why)
+  return errors.body(errors.new("crash",
+    ("the reply is too long: %s. %s"):format(why, cluster.LONG_REPLY_REMEDY)))
+end
+
 -- The error that stands for a reply which is too long; nil if the body is not a reply.
 local function error_for(body, why)
   local reply = json.decode(body, false, true) or {}
   if math.type(reply.in_reply_to) ~= "integer" and reply.in_reply_to ~= json.null then
     return nil
   end
-  local err = errors.body(errors.new("crash", "the reply is too long: " .. why))
+  local err = cluster.long_reply_error(why)
   err.in_reply_to = reply.in_reply_to
   if reply.type == "error" and math.type(reply.code) == "integer" then
     err.code = reply.code
@@ -223,6 +234,7 @@ end
 -- @treturn[1] boolean true
 -- @treturn[2] nil
 -- @treturn[2] string why it is dropped
+-- @treturn[2] boolean whether it is a reply that is too long
 function Cluster:send(dest, line, body)
   local ok, why, is_too_long = publish(self, dest, line, body)
   local err = is_too_long and error_for(body, why)
@@ -230,7 +242,7 @@ function Cluster:send(dest, line, body)
     publish(self, dest, json.encode({ src = live.envelope(line), dest = dest, body = err }),
       json.encode(err))
   end
-  return ok, why
+  return ok, why, err and true or false
 end
 
 --- Sends a request and waits for the reply.

@@ -5,6 +5,7 @@
 -- its cause. A host of an earlier release lacks some facts, and a missing fact is no problem.
 -- @module live.health
 
+local clusters = require "live.cluster"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local releases = require "live.releases"
@@ -72,6 +73,14 @@ local function problems_of(node, by_id)
   if (node.sync_age_seconds or 0) >= HUNG_SYNC then
     table.insert(problems, ("%s has waited %d s for a sync: check its disk")
       :format(id, node.sync_age_seconds))
+  end
+  if node.strangers and node.strangers[1] then
+    table.insert(problems, ("%s has no handler for the messages of %s: give them the same script, "
+      .. "and each service its own --cluster"):format(id, table.concat(node.strangers, " ")))
+  end
+  if node.long_reply_bytes then
+    table.insert(problems, ("%s could not send a reply of %d bytes, which is too long for NATS. %s")
+      :format(id, node.long_reply_bytes, clusters.LONG_REPLY_REMEDY))
   end
   return lists.append(problems, { hearing_problem(node, by_id) })
 end

@@ -70,6 +70,7 @@ local machine = require "hearsay.machine"
 local peers = require "live.peers"
 local programs = require "live.program"
 local relays = require "live.relay"
+local syncs = require "live.syncs"
 local urls = require "sim.base.urls"
 
 local TICK = 0.05 -- seconds between two looks at all that is not a message
@@ -127,6 +128,18 @@ function Host:watch_server()
   end
 end
 
+-- A server that may not sync is a problem only if someone needs the services.
+function Host:follow_syncs()
+  local state = self.syncs or {}
+  local do_refuse = state.is_refusing or state.lacks_mark and self.program.uses_services or nil
+  if do_refuse and not self.do_services_refuse then
+    self.log:say("the services refuse writes: " .. syncs.REFUSAL)
+  elseif self.do_services_refuse and not state.lacks_mark then
+    self.log:say("the services write again")
+  end
+  self.do_services_refuse = do_refuse
+end
+
 function Host:tend_services(now)
   local services, why = self.services, nil
   if services.process then
@@ -134,16 +147,17 @@ function Host:tend_services(now)
       self.log:say(line)
     end
     for line in services.process.out, services.process do
-      self.do_services_refuse = (json.decode(line) or {}).is_refusing
+      self.syncs = json.decode(line)
     end
     why = services.process:ended()
   elseif services:is_due(now) then
     why = select(2, services:start())
   end
   if why then
-    self.do_services_refuse = nil
+    self.syncs, self.do_services_refuse = nil, nil
     self.log:say(("the services: %s; they start again in %d s"):format(why, services:start_later()))
   end
+  self:follow_syncs()
 end
 
 -- Handles the end of the program. Without --restart, that is the end of the host.

@@ -28,6 +28,7 @@ local services = require "sim.services"
 local standby = require "live.standby"
 
 local UNSENT_BYTES = 32 << 20 -- clients are refused while more than this waits to be sent to NATS
+local LONG_REPLY_SECONDS = 60 -- the time for which the status shows a reply that was too long
 local NOT_CHECKED = "the node has not yet checked that it still has its id"
 local NO_MESSAGE = "it is not a message, and has no inbox for a reply"
 
@@ -43,6 +44,7 @@ local NO_MESSAGE = "it is not a message, and has no inbox for a reply"
 ---@field any_subject string the subject of requests that any ready node may serve
 ---@field takes_any boolean whether the host is subscribed to `any_subject`
 ---@field standby live.Standby
+---@field long_reply? {bytes: integer, at: number} the latest reply that NATS could not carry
 local Relay = {}
 Relay.__index = Relay
 
@@ -93,11 +95,22 @@ end
 ---@param body string
 ---@return boolean? ok
 function Relay:send(dest, line, body)
-  local ok, why = self.cluster:send(dest, line, body)
+  local ok, why, is_long_reply = self.cluster:send(dest, line, body)
   if not ok then
     self.drops:add(dest, why)
   end
+  if is_long_reply then
+    self.long_reply = { bytes = #line, at = machine.now() }
+  end
   return ok
+end
+
+--- Returns the length of a recent reply that NATS could not carry, unless it could carry it now.
+---@return integer?
+function Relay:long_reply_bytes()
+  local reply = self.long_reply
+  return reply and machine.now() < reply.at + LONG_REPLY_SECONDS
+    and reply.bytes > self.cluster.connection:max_payload() and reply.bytes or nil
 end
 
 --- Sends a message that comes from the host itself, and not from its program.
@@ -241,6 +254,7 @@ function Relay:take_private(text)
     if request.type == "live_here" then
       host.peers:receive_greeting(src, request)
     else
+      host.program.strangers:note_message(src, body)
       self:pass_on(text, body)
     end
   end
@@ -344,7 +358,8 @@ function Relay:take_long_line(head, tail, length)
     self.cluster.connection:max_payload())
   self.drops:add(dest or "an unknown receiver", why)
   if dest and self.host.lease.is_valid and (request or clusters.is_client(dest)) then
-    local answer = errors.body(errors.new("crash", "the reply is too long: " .. why))
+    self.long_reply = { bytes = length, at = machine.now() }
+    local answer = clusters.long_reply_error(why)
     answer.in_reply_to = math.tointeger(tonumber(request or "1"))
     self:send_own(dest, answer)
   end

@@ -79,6 +79,8 @@ function report.of(host)
     reconnects = host.cluster.connection:reconnects(),
     sync_age_seconds = process and program.vitals.sync_age_seconds,
     is_memory_full = process and program.vitals.is_memory_full,
+    strangers = process and program.strangers:list(machine.now()),
+    long_reply_bytes = host.relay:long_reply_bytes(),
     do_services_refuse = host.do_services_refuse,
     unread_bytes = process and program.unread or 0,
     memory_bytes = process and proc.tree_memory(process:pid()),

@@ -94,9 +94,10 @@ local function say(text)
   io.stderr:write(text, "\n")
 end
 
-local function report_refusing(is_refusing)
-  say(is_refusing and "the services refuse writes: " .. syncs.REFUSAL or "the services write again")
-  io.stdout:write(json.encode({ is_refusing = is_refusing }), "\n"):flush()
+-- Tells the host, which knows whether its script uses the services.
+---@param state live.SyncState
+local function report_syncs(state)
+  io.stdout:write(json.encode(state), "\n"):flush()
 end
 
 function services.main(opts)
@@ -118,7 +119,7 @@ function services.main(opts)
   end
   local dropped, queue = drops.new(), requests.new(connection)
   local store = { bucket = bucket,
-    syncs = syncs.new(connection, opts.allow_unsynced == true, report_refusing) }
+    syncs = syncs.new(connection, opts.allow_unsynced == true, report_syncs) }
   while queue:read() do
     store.syncs:tick()
     for request, is_too_much in queue.take, queue do

@@ -40,6 +40,39 @@ describe("the status of ./live", function()
     assert.matches("cannot hear n1\n.*hears n1 again\n", hosts.n0:log())
   end)
 
+  it("shows a node that runs another service, until it gets the right script", function()
+    local CART = machines.NODE .. " " .. sh.root .. "/challenges/examples/cart.lua"
+    local cluster = machines.cluster("mixed", { program = CART, nodes = 2 })
+    cluster:boot("a", "--id n0")
+    cluster.program = ECHO
+    local wrong = cluster:boot("b", "--id n1")
+    await_status(cluster, "not healthy:.*n1 has no handler for the messages of n0: give them")
+    machines.stop({ wrong }, "INT")
+    cluster.program = CART
+    cluster:boot("b", "--id n1")
+    await_health(cluster)
+  end)
+
+  it("shows a read that has outgrown the largest message", function()
+    local cluster = machines.cluster("long", { program = machines.durable("broadcast_3e"),
+      nodes = 1, server = "-js -sd " .. sh:path("long/js") .. " -c "
+        .. sh:write("long.conf", "max_payload: 8000\n") })
+    cluster:boot("a"):said(" runs\n")
+    for i = 1, 2 do
+      cluster:insist("n0", { type = "broadcast", message = i .. ("x"):rep(5000) })
+    end
+    assert.matches("Raise max_payload", cluster:ask("n0", { type = "read" }).text)
+    await_status(cluster, "not healthy:\n  n0 could not send a reply of 10%d+ bytes.*max_payload")
+  end)
+
+  it("shows before the first write that the services would refuse it", function()
+    local cluster = machines.cluster("unmarked", { nodes = 1, needs_syncs = true,
+      program = machines.NODE .. " " .. sh.root .. "/challenges/kafka_5b.lua" })
+    cluster:boot("a"):said(" runs\n")
+    await_status(cluster, "not healthy:\n  the services on n0 refuse writes")
+    assert.equal(14, cluster:ask("n0", { type = "send", key = "k", msg = 1 }).code)
+  end)
+
   it("costs a test of the cluster no message, although the hosts greet each other", function()
     local cluster = machines.cluster("counted", { program = ECHO })
     cluster:boot_all({ "a", "b", "c" }, "--allow-faults")

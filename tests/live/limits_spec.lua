@@ -141,7 +141,7 @@ describe("./live", function()
     local cluster = start("sizes", configured("max_payload: 8000"))
     local reply = cluster:ask("n0", { type = "big", size = 9000 })
     assert.equal(13, reply.code)
-    assert.matches("^the reply is too long: 90%d+ bytes .* max_payload is 8000$", reply.text)
+    assert.matches("^the reply is too long: 90%d+ bytes .* is 8000%. Raise max_payload", reply.text)
     cluster:said("are more than the server allows")
     assert.matches("max_payload is 8000", cluster:live(("ask n0 '[\"%s\"]'"):format(
       ("x"):rep(8000))).err)

@@ -5,6 +5,7 @@
 enum { RETRY_US = 1000000 };
 
 #define CLOSED_LOG SLICE("a closed log")
+#define REMEDY "If its disk is full, make room. Otherwise check that disk, and restart the node"
 
 static void state(const struct node *n, enum statement_kind kind, struct slice subject,
                   const char *value)
@@ -19,7 +20,7 @@ static void report(const struct node *n, struct slice part, const char *why)
 {
   struct error value = {"true"};
   if (why[0] != '\0')
-    error_set(&value, "true its writes fail: %s", why);
+    error_set(&value, "true its writes fail: %s. " REMEDY, why);
   error_flatten(&value);
   state(n, STATEMENT_SERVING, part, value.text);
 }
