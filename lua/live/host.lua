@@ -76,6 +76,7 @@ local urls = require "sim.base.urls"
 local TICK = 0.05 -- seconds between two looks at all that is not a message
 local SAVE = 1 -- seconds that a program gets after ^C to save its state, if it takes live_stop
 local FLUSH = 1 -- seconds for the last messages to leave
+local SERVICES_START = 3 -- seconds for which the program waits for the services
 
 local Host = {}
 Host.__index = Host
@@ -185,6 +186,12 @@ function Host:give_up_id()
     self.peers.earlier_member)
 end
 
+-- NATS drops a request that nobody has subscribed to, and a script may call the services as soon as
+-- it starts. A script that does not use them must not wait for services that fail.
+function Host:awaits_services(now)
+  return self.services.process and not self.syncs and now < self.started_at + SERVICES_START
+end
+
 function Host:tend_program(now)
   local program, why = self.program, nil
   if self.peers.earlier_member and self.folder.is_provisional then
@@ -192,7 +199,7 @@ function Host:tend_program(now)
   elseif program.child.process then
     why = program:watch(now)
   elseif self.peers:are_known() and self.lease.is_valid and not self.drain
-    and program.child:is_due(now) then
+    and program.child:is_due(now) and not self:awaits_services(now) then
     why = select(2, program:start(self.peers:earlier_count(), self.peers.regions:all()))
   end
   if why then

@@ -120,6 +120,7 @@ function services.main(opts)
   local dropped, queue = drops.new(), requests.new(connection)
   local store = { bucket = bucket,
     syncs = syncs.new(connection, opts.allow_unsynced == true, report_syncs) }
+  store.syncs:begin() -- the host waits for this before it starts its program
   while queue:read() do
     store.syncs:tick()
     for request, is_too_much in queue.take, queue do

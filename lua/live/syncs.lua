@@ -68,6 +68,16 @@ function Syncs:check()
   end
 end
 
+--- Reports the first state. That follows a round trip, so the server has all earlier subscriptions.
+function Syncs:begin()
+  if self.is_waived then
+    self.connection:ask(MARK, "", TIMEOUT)
+  else
+    self:check()
+  end
+  self:report()
+end
+
 ---@return boolean
 function Syncs:may_write()
   return self.is_waived or self.marked_in == self.connection:reconnects()

@@ -46,6 +46,16 @@ describe("the topology message of ./live", function()
       echo '{"src":"n0","dest":"live","body":{'$body'}}'
     done]])
 
+  it("comes to a script that has loaded its state from a service, on a new cluster", function()
+    local cluster = machines.cluster("loads", { nodes = 1, program = machines.NODE .. " "
+      .. sh:write("loads.lua", [[local node, count = require "hearsay", nil
+        node.on_init(function() count = assert(require("hearsay.kv").lin:read("count", 7)) end)
+        node.on("topology", function() return { type = "topology_ok" } end)
+        node.on("read", function() return { type = "read_ok", value = count } end)]]) })
+    cluster:boot_all({ "a" })
+    assert.equal(7, cluster:insist("n0", { type = "read" }).value)
+  end)
+
   it("gives a script with a handler all its peers, at each start", function()
     local cluster = machines.cluster("script", { program = FLOOD })
     local hosts = cluster:boot_all({ "a", "b", "c" })
