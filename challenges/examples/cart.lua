@@ -16,6 +16,8 @@ local node = require "hearsay"
 local carts = durable.keep("carts", map.new())
 gossip.start(carts)
 
+local DAY = { ttl = 24 * 3600 }
+
 local function items_of(key)
   return carts:get(key) or json.array()
 end
@@ -30,13 +32,17 @@ node.on("remove", { cart = "string", item = "any" }, function(msg)
   return { type = "remove_ok", had = carts:discard(msg.body.cart, msg.body.item) }
 end)
 
--- Moves the items from the cart to an order, in one commit. A retry finds them there for a day.
+-- Moves the items from the cart to an order, in one commit. A retry finds them there for a day. The
+-- order is a set too, so it loses no item if a retry reaches a node that has not heard of it yet.
 node.on("checkout", { cart = "string", order = "any" }, function(msg)
   local order = json.encode({ msg.body.cart, msg.body.order }, true)
-  if not carts:has(order) then
+  if not carts:has("done " .. order) then
     local items = items_of(msg.body.cart)
     nesting.check(items) -- adds at different nodes may have made it too long for a reply
-    carts:put(order, items, { ttl = 24 * 3600 })
+    carts:put("done " .. order, true, DAY)
+    for _, item in ipairs(items) do
+      carts:add(order, item, DAY)
+    end
     carts:remove(msg.body.cart)
   end
   return { type = "checkout_ok", items = items_of(order) }

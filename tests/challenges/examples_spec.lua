@@ -47,6 +47,21 @@ describe("the example", function()
     assert.equal(1, #nodes:ask("n0", { type = "checkout", cart = "bob", order = 1 }).items)
   end)
 
+  it("cart loses no item if a checkout is retried at a node that lacks it", function()
+    local nodes = testing.start("challenges/examples/cart.lua", { nodes = 2 })
+    local checkout = { type = "checkout", cart = "bob", order = 1 }
+    assert(nodes:ask("n0", { type = "add", cart = "bob", item = "milk" }))
+    nodes:run(2)
+    nodes:isolate("n0")
+    assert(nodes:ask("n0", { type = "add", cart = "bob", item = "tea" }))
+    assert(nodes:ask("n0", checkout))
+    nodes:run(1)
+    assert.same({ "milk" }, nodes:ask("n1", checkout).items)
+    nodes:heal()
+    nodes:run(20)
+    assert.same({ "milk", "tea" }, nodes:ask("n1", checkout).items)
+  end)
+
   it("cart keeps its items in a checkout on a full disk", function()
     local nodes = testing.start("challenges/examples/cart.lua",
       { nodes = 2, disk = true, strict = false })
