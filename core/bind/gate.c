@@ -59,10 +59,15 @@ static int has_room(lua_State *L)
 
 int bind_gate(lua_State *L)
 {
-  static const luaL_Reg functions[] = {{"add_opaque", add_opaque},  {"change", change},
-                                       {"committed", committed},    {"has_room", has_room},
-                                       {"keep_set", bind_keep_set}, {"news", news},
-                                       {"open", open_store},        {nullptr, nullptr}};
+  static const luaL_Reg functions[] = {{"add_opaque", add_opaque},
+                                       {"await_load", bind_await_load},
+                                       {"change", change},
+                                       {"committed", committed},
+                                       {"has_room", has_room},
+                                       {"keep_set", bind_keep_set},
+                                       {"news", news},
+                                       {"open", open_store},
+                                       {nullptr, nullptr}};
   luaL_newlib(L, functions);
   return 1;
 }

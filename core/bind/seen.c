@@ -18,6 +18,7 @@
 #include "bind/bind.h"
 #include "node/disk/gate.h"
 #include "node/intake.h"
+#include "script/frames.h"
 #include "script/lazy.h"
 
 #define SEEN_TYPE "hearsay.seen"
@@ -26,8 +27,9 @@ struct set {
   struct value_splice splice; /* must be first: a set can be part of a message */
   struct seen *seen;          /* NULL: it was collected */
   size_t charged;
-  bool is_kept;  /* by the store of hearsay.durable */
-  bool is_gated; /* messages wait for the values that the script adds */
+  bool is_kept;     /* by the store of hearsay.durable */
+  bool is_gated;    /* messages wait for the values that the script adds */
+  bool awaits_load; /* the store has yet to add the stored values */
   struct collection collection;
 };
 
@@ -35,6 +37,22 @@ static struct set *check(lua_State *L)
 {
   struct set *s = bind_check_self(L, SEEN_TYPE);
   luaL_argcheck(L, s->seen != nullptr, 1, "the set was collected");
+  return s;
+}
+
+static void refuse_early_read(lua_State *L)
+{
+  lua_Debug caller;
+  if (lua_getstack(L, 1, &caller) && lua_getinfo(L, "S", &caller) && frames_is_scripts(&caller))
+    luaL_error(L, "this object is loaded at init, so read it in node.on_init");
+}
+
+/* Like `check`, for a method whose result would miss the stored values. */
+static struct set *check_loaded(lua_State *L)
+{
+  struct set *s = check(L);
+  if (s->awaits_load)
+    refuse_early_read(L);
   return s;
 }
 
@@ -116,6 +134,7 @@ int bind_keep_set(lua_State *L)
   (void)bind_check_seen(L, 1);
   struct set *s = lua_touserdata(L, 1);
   s->is_kept = true;
+  s->awaits_load = false;
   s->is_gated = lua_toboolean(L, 2);
   return 0;
 }
@@ -192,6 +211,13 @@ static int merge(lua_State *L)
   return merge_as(L, true);
 }
 
+int bind_await_load(lua_State *L)
+{
+  (void)bind_check_seen(L, 1);
+  ((struct set *)lua_touserdata(L, 1))->awaits_load = true;
+  return 0;
+}
+
 int bind_merge_stored(lua_State *L)
 {
   (void)bind_check_seen(L, 1);
@@ -204,7 +230,7 @@ int bind_merge_stored(lua_State *L)
 static int has(lua_State *L)
 {
   bind_no_more(L, "seen:has", 2);
-  struct set *s = check(L);
+  struct set *s = check_loaded(L);
   lua_pushboolean(L, lua_isinteger(L, 2) ? seen_has_int(s->seen, lua_tointeger(L, 2))
                                          : seen_has_text(s->seen, push_text(L, 2)));
   return 1;
@@ -222,8 +248,8 @@ static int version(lua_State *L)
 /* __len, which gets its operand twice. */
 static int length(lua_State *L)
 {
-  lua_settop(L, 1);
-  return version(L);
+  lua_pushinteger(L, (lua_Integer)seen_count(check_loaded(L)->seen));
+  return 1;
 }
 
 static size_t check_version(lua_State *L, int argument)
@@ -262,7 +288,7 @@ static int since(lua_State *L)
 static int values(lua_State *L)
 {
   bind_no_more(L, "seen:values", 2);
-  struct set *s = check(L);
+  struct set *s = check_loaded(L);
   return bind_push_decoded(L, seen_since(s->seen, check_version(L, 2)));
 }
 
@@ -340,7 +366,7 @@ static void push_at(lua_State *L, const struct set *s, lua_Integer place)
 static int get(lua_State *L)
 {
   if (lua_type(L, 2) == LUA_TNUMBER)
-    push_at(L, check(L), lua_tointeger(L, 2));
+    push_at(L, check_loaded(L), lua_tointeger(L, 2));
   else
     lua_rawget(L, lua_upvalueindex(2));
   return 1;
@@ -348,7 +374,7 @@ static int get(lua_State *L)
 
 static int next_value(lua_State *L)
 {
-  const struct set *s = check(L);
+  const struct set *s = check_loaded(L);
   const lua_Integer before = luaL_checkinteger(L, 2);
   if ((lua_Unsigned)before >= seen_count(s->seen))
     return 0;

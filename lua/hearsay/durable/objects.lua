@@ -1,5 +1,6 @@
 --- Puts an object into the store: chooses its form, and arranges to load it at init.
 
+local gate = require "hearsay.gate"
 local nesting = require "hearsay.nesting"
 local node = require "hearsay"
 local replicas = require "hearsay.crdt.replica"
@@ -61,24 +62,29 @@ end
 ---@param object any
 ---@return function allow_reads
 local function forbid_reads(object)
+  if type(object) == "userdata" then
+    gate.await_load(object)
+  end
   local is_ours = type(object) == "table" and tostring(class_name(object)):find("^hearsay%.")
-  local names = {}
+  local guards = {}
   for _, name in ipairs(is_ours and READS or {}) do
     local method = rawget(getmetatable(object), name)
     if method and rawget(object, name) == nil then
-      table.insert(names, name)
-      object[name] = function(self, ...)
+      guards[name] = function(self, ...)
         local misuse = require "hearsay.internal.misuse"
         if not rawget(node, "id") and misuse.is_users_call(2) then
           misuse.raise(name .. ": this object is loaded at init, so read it in node.on_init")
         end
         return method(self, ...)
       end
+      object[name] = guards[name]
     end
   end
   return function()
-    for _, name in ipairs(names) do
-      object[name] = nil
+    for name, guard in pairs(guards) do
+      if object[name] == guard then -- the script may have put its own method there
+        object[name] = nil
+      end
     end
   end
 end

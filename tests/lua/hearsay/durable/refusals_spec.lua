@@ -88,6 +88,8 @@ it("the main part may fill a kept object, but not read it", function()
   assert.is_false(lab.ask(lab.start(keep .. 'on("has", function() return it:has("a") end)'), "has"))
   assert.error_matches(function() lab.start(keep .. 'it:has("a")') end,
     "lua:8: has: this object is loaded at init")
+  assert.error_matches(function() lab.start('print(#durable.keep("it", seen.new()))') end,
+    "lua:7: this object is loaded at init")
 end)
 
 it("the state of Raft cannot also be kept", function()
