@@ -22,12 +22,13 @@
 #include "script/watchdog.h"
 #include "wire/envelope.h"
 
-/* serve(dispatch, types, handlers): see struct node. */
+/* serve(dispatch, types, handlers, inspect): see struct node. */
 static int serve(lua_State *L)
 {
   if (node_of(L)->dispatch != LUA_NOREF)
     return luaL_error(L, "this node has a router already");
-  lua_settop(L, 3);
+  lua_settop(L, 4);
+  node_of(L)->inspect = luaL_ref(L, LUA_REGISTRYINDEX);
   node_of(L)->handlers = luaL_ref(L, LUA_REGISTRYINDEX);
   node_of(L)->types = luaL_ref(L, LUA_REGISTRYINDEX);
   node_of(L)->dispatch = luaL_ref(L, LUA_REGISTRYINDEX);

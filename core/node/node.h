@@ -49,4 +49,8 @@ void node_close_input(struct node *n);
 /* Calls fn for each message type that has a handler, in byte order. */
 void node_each_type(struct node *n, void (*fn)(void *ctx, struct slice type), void *ctx);
 
+/* Asks the library about the script, between two turns: see lua/hearsay/internal/inspection.lua.
+ * Appends the answer, and returns 0. Returns -1 if the library fails, as on out of memory. */
+[[nodiscard]] int node_inspect(struct node *n, const char *question, struct bytes *answer);
+
 #endif

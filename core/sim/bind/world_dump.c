@@ -70,6 +70,23 @@ static int description(lua_State *L)
   return 1;
 }
 
+/*** Asks the library of a running script a question of hearsay.internal.inspection.
+ * @tparam string id
+ * @tparam string question
+ * @treturn ?string the answer as JSON; nil if the node is not a running script, or if the library
+ *   could not answer */
+static int ask_library(lua_State *L)
+{
+  struct node *n = member_node(world_check_node(L));
+  const char *question = luaL_checkstring(L, 3);
+  struct bytes *text = &world_check(L)->body;
+  text->length = 0;
+  if (n == nullptr || node_inspect(n, question, text) != 0)
+    return 0;
+  push_bytes(L, text);
+  return 1;
+}
+
 /*** Copies the files of a program that runs in virtual time into a real folder. For a native
  * program it also writes core files; see core/sim/supervisor/main/dump.h. Call it after the run, or
  * before any other event at the current virtual time. Afterwards, the `notes` of kind "core" name
@@ -284,6 +301,7 @@ static int ignored_cas(lua_State *L)
 }
 
 const luaL_Reg world_dump_methods[] = {{"describe", description},
+                                       {"ask_library", ask_library},
                                        {"disk_trace", disk_trace},
                                        {"dump", dump},
                                        {"inspect", inspect},

@@ -23,6 +23,16 @@ own.types = setmetatable({}, {
 
 local is_registered = {} ---@type table<string, true?>
 
+--- Like node.on, but for a type that only peers send, so `hearsay new workload` leaves it out. The
+--- type keeps its name.
+---@param name string
+---@param fields table<string, string>
+---@param fn fun(msg: table): table?, any
+function own.on_peers(name, fields, fn)
+  node.on(name, fields, fn)
+  dispatch.fields[name] = nil
+end
+
 --- Like node.on, but for one of the library's message types.
 ---@param name string
 ---@param fields table<string, string>
@@ -30,14 +40,14 @@ local is_registered = {} ---@type table<string, true?>
 function own.on(name, fields, fn)
   local function give_way()
     own.types[name] = "hearsay." .. name
-    node.on(own.types[name], fields, fn)
+    own.on_peers(own.types[name], fields, fn)
   end
   if is_registered[name] then
     error(('node.on: "%s" has a handler already'):format(name), 2)
   elseif dispatch.handlers[name] then
     give_way()
   else
-    node.on(name, fields, fn)
+    own.on_peers(name, fields, fn)
     dispatch.give_way[name] = give_way
   end
   is_registered[name] = true

@@ -4,6 +4,7 @@
 local flow = require "hearsay.flow"
 local json = require "hearsay.json"
 local node = require "hearsay"
+local own = require "hearsay.internal.own"
 
 local FETCH_KEYS = 200 -- the maximum number of keys in one request
 local MIN_TIMEOUT, MAX_TIMEOUT, PING_TIMEOUT, PAUSE = 1, 120, 5, 0.1 -- seconds
@@ -56,10 +57,10 @@ end
 ---@param take fun(gap: kafka.Gap, offset: integer, message: any)
 ---@return kafka.Gaps
 function gaps.start(replica, take)
-  node.on("fetch", { offsets = "object" }, function(msg)
+  own.on_peers("fetch", { offsets = "object" }, function(msg)
     return { type = "fetch_ok", found = read_for_peer(replica.logs, msg.body.offsets) }
   end)
-  node.on("fetch_part", { key = "string", offset = "natural", at = "natural" }, function(msg)
+  own.on_peers("fetch_part", { key = "string", offset = "natural", at = "natural" }, function(msg)
     local text, at = json.encode((replica.logs:read(msg.body.key, msg.body.offset, 1))), msg.body.at
     local after = utf8.offset(text, 0, math.min(at + flow.limit(), #text) + 1)
     return { type = "fetch_part_ok", text = text:sub(at + 1, after - 1) }

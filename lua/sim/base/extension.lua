@@ -13,7 +13,25 @@ local user_code = require "sim.base.user_code"
 
 local extension = {}
 
-local loaded = {} -- by path, so that a run and its report use the same table
+-- The files of one run share a scope: their globals and the user's modules. `loaded` has their
+-- tables by path, so that a run and its report use the same table.
+local function new_scope()
+  return { run = sources.new_scope(), loaded = {}, is_used = false }
+end
+
+local scope = new_scope()
+local last_loaded = {} -- by path, from any scope
+
+-- Whether a file has returned one of our modules. It may have changed that module in place, which
+-- must not happen twice.
+local function is_ours(found)
+  for _, module in pairs(package.loaded) do
+    if module == found then
+      return true
+    end
+  end
+  return false
+end
 
 --- Returns a function that loads a file, which must return a table with these fields: {name, type}.
 -- That function returns the table, or nil and what is wrong. `convert` gets the table and the path
@@ -21,7 +39,10 @@ local loaded = {} -- by path, so that a run and its report use the same table
 -- file once more, with variables of its own.
 function extension.loader(what, fields, convert)
   local function load_by(run, path)
-    local ok, found = xpcall(run, user_code.describe, path)
+    if last_loaded[path] and is_ours(last_loaded[path]) then
+      return last_loaded[path]
+    end
+    local ok, found = xpcall(run, user_code.describe, path, last_loaded[path] ~= nil)
     if not ok then
       return nil, found
     elseif type(found) ~= "table" then
@@ -44,22 +65,38 @@ function extension.loader(what, fields, convert)
     return found
   end
   local function load_once(path)
-    if not loaded[path] then
-      local found, why = load_by(sources.run, path)
+    if not scope.loaded[path] then
+      local found, why = load_by(scope.run, path)
       if not found then
         sources.reject(path)
         return nil, why
       end
-      loaded[path] = found
+      scope.loaded[path], last_loaded[path] = found, found
     end
-    return loaded[path]
+    return scope.loaded[path]
   end
-  return load_once, function(path) return load_by(sources.run_apart, path) end
+  return load_once, function(path) return load_by(sources.new_scope(), path) end
+end
+
+--- Begins a run. If an earlier run has used the files, they are loaded again when they are next
+--- asked for, so that their variables do not carry over.
+function extension.begin_run()
+  if scope.is_used then
+    scope = new_scope()
+  end
+  scope.is_used = true
+end
+
+--- Returns a value that brings back the present run's files when it is closed. Use it around a
+--- second run that is made before the first has been reported.
+function extension.keep()
+  local kept = scope
+  return setmetatable({}, { __close = function() scope = kept end })
 end
 
 --- Reads all files again when they are next asked for.
 function extension.forget()
-  loaded = {}
+  scope, last_loaded = new_scope(), {}
   sources.reset()
 end
 

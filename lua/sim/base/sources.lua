@@ -23,6 +23,7 @@ local copies = {}
 ---@type table<string, any>
 local modules = {}
 local has_rejected = false
+local is_repeating = false -- whether files are running again, from their remembered texts
 
 --- Reads a file, or its copy from a stored run, and remembers the text.
 ---@param path string
@@ -31,7 +32,7 @@ local has_rejected = false
 ---@return string? why
 function sources.read(path, name)
   ---@type string?, string?
-  local text, why = copies[name or path], nil
+  local text, why = copies[name or path] or is_repeating and texts[name or path] or nil, nil
   if not text then
     inputs.note(path)
     text, why = system.read(path)
@@ -130,12 +131,17 @@ function sources.run(path)
   return shared.dofile(path)
 end
 
---- Runs a file with new globals and new instances of the user's modules, so that it does not
---- disturb the state of an earlier call.
----@param path string
----@return any ...
-function sources.run_apart(path)
-  return new_environment(nil, {}).dofile(path)
+--- Returns a function that runs files with new globals and new instances of the user's modules, so
+--- that they do not disturb the state of earlier calls. With `is_repeat`, it runs the texts that
+--- were read before, since the user may be editing the files during a search.
+---@return fun(path: string, is_repeat: boolean?): any
+function sources.new_scope()
+  local environment = new_environment(nil, {})
+  return function(path, is_repeat)
+    local _ <close> = setmetatable({}, { __close = function() is_repeating = false end })
+    is_repeating = is_repeat == true
+    return (environment.dofile(path))
+  end
 end
 
 --- Whether there is such a file, or a copy of it.

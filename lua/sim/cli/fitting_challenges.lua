@@ -30,7 +30,7 @@ return function(run, with_options)
         escape.command(with_options("--challenge", task.name))))
     end
   end
-  table.insert(lines, ("Or name the workload with -w: %s.\nYour own service needs your own "
-    .. "workload (%s help extending)."):format(format.join(fit, " or "), program.sim))
+  table.insert(lines, ("Or name the workload with -w: %s."):format(format.join(fit, " or ")))
+  table.insert(lines, workloads.advise_own(run.program.words[1]))
   failure.raise(table.concat(lines, "\n"))
 end

@@ -16,6 +16,7 @@ local program = require "cli.program"
 local sorted = require "hearsay.sorted"
 local starters = require "sim.new"
 local system = require "sim.base.system"
+local workload_starter = require "sim.new.workload"
 
 local BAD_OPTIONS = failure.BAD_OPTIONS
 local TYPES, SERVERS = ".hearsay/types", "challenges/servers"
@@ -70,7 +71,7 @@ local new = {
   summary = "write a starter script for a challenge, or our solution",
   usage = { "CHALLENGE [--solution] [FILE.lua]", "CHALLENGE --lang LANGUAGE [PATH]",
     "VARIANT [FILE.lua]", "policy [NAME] [FILE.lua]", "SERVER [FILE.lua]", "EXAMPLE [PATH]",
-    "nats [ADDRESS]" },
+    "workload SCRIPT [FILE.lua]", "nats [ADDRESS]" },
   about = {
     "Writes a script for a Gossip Glomers challenge, with the task, the messages and the next "
       .. "command in its header. A variant is another way to solve a challenge. For a server, such "
@@ -78,6 +79,8 @@ local new = {
       .. "requests. With the word policy, it writes a gossip policy and a node that runs it; add "
       .. "NAME to copy a built-in policy. With the word nats, it writes the configuration of a "
       .. "NATS server for real machines. Without arguments it lists everything that it can write.",
+    "With the word workload, it writes a workload for your own script, from the handlers and the "
+      .. "fields that the script declares.",
     "It never overwrites a file. If the script's folder has no .luarc.json, the command adds that "
       .. "file and the types "
       .. "in " .. TYPES .. ", for completion in editors with the Lua language server. It also adds "
@@ -89,6 +92,7 @@ local new = {
     { "our solution of 3e, as mine.lua", "new 3e --solution mine.lua" },
     { "broadcast with Plumtree", "new plumtree" },
     { "a gossip policy of your own", "new policy" },
+    { "a workload for your own service", "new workload queue.lua" },
     { "test a real etcd", "new etcd" },
   },
   operand = { name = "CHALLENGE", values = task_names },
@@ -147,6 +151,7 @@ local function list()
   end
   io.stdout:write("\nGossip policies:\n  policy\n  policy ",
     table.concat(policies.names, "\n  policy "), "\n")
+  io.stdout:write("\nA workload for your own script:\n  workload SCRIPT\n")
   io.stdout:write("\nReal servers:\n  ", table.concat((scripts_in(SERVERS)), "\n  "), "\n")
   io.stdout:write("\nThe configuration of a NATS server for real machines:\n  nats\n")
   io.stdout:write("\nExamples from the manual:\n")
@@ -348,6 +353,30 @@ local function write_policy(words)
   return 0
 end
 
+--- Writes a workload for a script.
+---@param words string[] the script, its parameters such as size=3, and the name of the file
+---@return integer status
+local function write_workload(words)
+  local command, file = { words[1] }, nil
+  failure.need(words[1], ("expected a script, as in: %s new workload queue.lua")
+    :format(program.sim), BAD_OPTIONS)
+  for _, word in ipairs({ table.unpack(words, 2) }) do
+    if word:find("^[%w_-]+=") then
+      table.insert(command, word)
+    else
+      failure.need(word:find("%.lua$") and not file,
+        ("unexpected word %q; the name of a file ends with .lua"):format(word), BAD_OPTIONS)
+      file = word
+    end
+  end
+  file = file or words[1]:gsub("%.lua$", "") .. "_workload.lua"
+  local search = ("%s explore %s -w %s"):format(program.sim, escape.command(command),
+    escape.path(file))
+  create(file, workload_starter(command, search))
+  io.stdout:write("Wrote ", file, set_up_folder(file), ". Next:\n  ", search, "\n")
+  return 0
+end
+
 --- Writes the configuration of a NATS server, and a file with the URL for each of its users.
 ---@param words string[] the address on which the server listens; by default only this machine's
 ---@return integer status
@@ -383,6 +412,8 @@ function new.main(opts)
     return write_foreign(opts)
   elseif opts.operand == "policy" then
     return write_policy(opts.args)
+  elseif opts.operand == "workload" then
+    return write_workload(opts.args)
   elseif opts.operand == "nats" then
     return write_nats(opts.args)
   end

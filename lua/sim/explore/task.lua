@@ -23,6 +23,7 @@ local timeline = require "sim.record.timeline"
 local unused = require "sim.options.unused"
 local verdicts = require "sim.show.verdict"
 local warnings = require "sim.base.warnings"
+local workloads = require "sim.workloads"
 
 ---@class sim.Outcome
 ---@field verdict sim.Verdict the verdict by the rules of a search, which may differ from that of
@@ -50,6 +51,7 @@ local warnings = require "sim.base.warnings"
 ---@field sometimes table<string, boolean>? whether each situation of node.sometimes happened
 ---@field goes_on boolean? the run had a single node, so a failure does not end the search
 ---@field mistakes sim.Mistake[]? the warnings about a custom workload or custom faults
+---@field has_no_checker boolean? the workload has no checker
 ---@field is_slow boolean? the run took too long and was stopped, see sim.batch.sweep
 
 --- A warning about a mistake in one of the user's files, such as a custom workload. `test` shows
@@ -83,7 +85,7 @@ end
 local function summarize(run)
   local outcome = { fingerprint = run.fingerprint, operations = #run.history, sometimes = {},
     messages = run.results.net.all["msg-count"], nodes = #run.opts.nodes,
-    workload = run.workload }
+    workload = run.workload, has_no_checker = not workloads.has_checker(run.workload) or nil }
   local effective = timeline.effective(run)
   outcome.outage = math.floor(timeline.longest(lists.filter(effective, function(window)
     return window.cut or window.silenced

@@ -14,6 +14,7 @@ local schema = require "sim.base.schema"
 local sorted = require "hearsay.sorted"
 local tried = require "sim.verdict.tried"
 local verdicts = require "sim.show.verdict"
+local workloads = require "sim.workloads"
 
 ---@class sim.Failure
 ---@field seed integer
@@ -60,6 +61,7 @@ local verdicts = require "sim.show.verdict"
 ---@field doubt string? the first reason for the mark "!"
 ---@field doubts sim.Doubts[]
 ---@field checker-error string? an error that the checker raised, with its seed
+---@field no-checker boolean? true if the workload has no checker
 ---@field checklist sim.Cell[]
 ---@field styles sim.StrategyCount[]
 ---@field requested string[] the faults that the user has named
@@ -101,7 +103,7 @@ local PART = schema.object({
 }, { seed = integer, ["unknown-reason"] = text, sometimes = schema.map(integer),
   ["slow-seeds"] = schema.list(integer), ["cannot-judge"] = text, tried = tried.schema,
   doubt = text, ["checker-error"] = text, checklist = cells.schema, requested = schema.list(text),
-  ["longest-outage"] = integer, ["challenge-seeds"] = integer,
+  ["longest-outage"] = integer, ["challenge-seeds"] = integer, ["no-checker"] = schema.boolean,
   survey = text, largest = schema.object({ nodes = integer, operations = integer }),
   styles = schema.list(schema.object({ name = text, seeds = integer }, { ["why-off"] = text })),
   doubts = schema.list(schema.object({ kind = text, seeds = integer, seed = integer, text = text,
@@ -176,6 +178,7 @@ local function add(self, more)
   self["unknown-reason"] = self["unknown-reason"] or more["unknown-reason"]
   self["cannot-judge"] = self["cannot-judge"] or more["cannot-judge"]
   self["checker-error"] = self["checker-error"] or more["checker-error"]
+  self["no-checker"] = self["no-checker"] or more["no-checker"]
   if more.largest then
     local own = self.largest or more.largest
     self.largest = { nodes = math.max(own.nodes, more.largest.nodes),
@@ -248,6 +251,7 @@ function totals.add(self, seed, outcome, origin)
       and { nodes = outcome.nodes, operations = outcome.operations },
     ["longest-outage"] = verdict.valid == true and outcome.outage or nil,
     styles = { { name = origin.style, seeds = 1 } },
+    ["no-checker"] = outcome.has_no_checker,
     ["checker-error"] = outcome.checker_error
       and ("in seed %d, %s"):format(seed, outcome.checker_error),
     doubts = { outcome.doubt and { kind = verdict.kind, seeds = 1, seed = seed,
@@ -333,6 +337,13 @@ end
 --- many would take.
 totals.THOROUGH = 300
 
+-- Returns the words that limit a pass, if the workload has no checker.
+---@param self sim.Totals
+---@return string
+local function scope_of(self)
+  return self["no-checker"] and "; " .. workloads.ONLY_CHECKED or ""
+end
+
 --- Whether a failure can be shrunk. The shrinker needs runs that repeat exactly.
 ---@param failed sim.Failure
 ---@return boolean
@@ -412,7 +423,7 @@ function totals.verdict(self)
     ["checker failed"] = format.clean(self["checker-error"] or ""),
     valid = "no failure in " .. seeds .. (self.largest and (", with up to %s and %s"):format(
       format.count(self.largest.nodes, "node"), format.count(self.largest.operations, "operation"))
-      or ""),
+      or "") .. scope_of(self),
   }
   return verdicts.new(mark, code, headlines[code])
 end
@@ -426,7 +437,7 @@ function totals.short_headline(self, verdict)
   if verdict.kind == "incomplete" then
     return "no failure, but " .. describe_gaps(totals.coverage(self), seeds)
   end
-  return verdict.kind == "valid" and "no failure in " .. seeds or verdict.headline
+  return verdict.kind == "valid" and "no failure in " .. seeds .. scope_of(self) or verdict.headline
 end
 
 --- Returns the names given to node.sometimes whose condition held in no seed.

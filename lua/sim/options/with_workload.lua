@@ -36,7 +36,8 @@ return function(opts, notes)
     return description.vary(opts, { workload = first.workload })
   elseif opts.program.script then
     local types = failure.need(handled_types(opts.program.script))
-    return description.vary(opts, { workload = failure.need(workloads.infer(types)) })
+    local workload = failure.need(workloads.infer(types, opts.program.script[1]))
+    return description.vary(opts, { workload = workload })
   end
   return opts
 end

@@ -2,10 +2,13 @@
 --- graphs it declares.
 
 local declared = require "sim.graph.declared"
+local json = require "hearsay.json"
 local worlds = require "hearsay.world"
 
 ---@class sim.Probe
 ---@field types string[] the message types that the script handles
+---@field fields table<string, table<string, string>> the declared fields of each type that clients
+---   may send
 ---@field graphs sim.graph.Declared
 
 ---@param words string[] the script and its arguments
@@ -22,5 +25,6 @@ return function(words, limits)
   if not (is_possible and has_started) then -- the real run will report the error
     return nil, is_possible and { why = why, missing = select(2, world:modules()) } or nil
   end
-  return { types = world:types("n0"), graphs = declared.of(world) }
+  return { types = world:types("n0"), graphs = declared.of(world),
+    fields = json.decode(world:ask_library("n0", "fields") or "{}") }
 end

@@ -2,6 +2,7 @@
 
 local controls = require "sim.run.control"
 local description = require "sim.options.description"
+local extension = require "sim.base.extension"
 local failure = require "sim.base.failure"
 local finding = require "sim.verdict.finding"
 local interrupts = require "sim.base.interrupts"
@@ -33,6 +34,7 @@ end
 ---@return string? why # the reason why it could not run
 function reruns.open(run, how)
   local opts = how.changes and description.vary(run.opts, how.changes) or run.opts
+  local _ <close> = extension.keep()
   local other, why = runner.run(how.without_faults and controls.describe(opts) or opts, how)
   return other, why --[[@as string?]]
 end

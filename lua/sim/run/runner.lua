@@ -17,6 +17,7 @@ local generated_load = require "sim.run.load.generated"
 local driver = require "sim.run.driver"
 local due_times = require "sim.run.settling.due_times"
 local exit_warnings = require "sim.run.exit_warnings"
+local extension = require "sim.base.extension"
 local failure = require "sim.base.failure"
 local leniencies = require "sim.run.leniencies"
 local finding = require "sim.verdict.finding"
@@ -172,7 +173,7 @@ local function workload_of(opts, layout, world)
   elseif not script then
     return nil, "cannot infer the workload of a program: name it with -w"
   end
-  return workloads.infer(world:types(script))
+  return workloads.infer(world:types(script), opts.program.words[1])
 end
 
 -- With one of these, Maelstrom could not make the run. A shrunk command relies on our own start.
@@ -289,6 +290,7 @@ local runner = {}
 -- @treturn[2] nil, and why it could not run
 function runner.run(opts, how)
   how = type(how) == "function" and { on_start = how } or how or {}
+  extension.begin_run()
   local layout, wrong = failure.catch(options.check, opts)
   if not layout then
     return nil, wrong

@@ -31,17 +31,18 @@
 -- has a tutorial.
 -- @module sim.workloads
 
---- A workload. It needs `operations`, `generator` and `check`.
+--- A workload. It needs `operations` and `generator`.
 -- @table workload
 -- @tfield table operations an `operation_type` for each name of an operation
 -- @tfield fun(opts:table,random:random):function generator returns a function that generates the
 --   next operation. That function gets the worker (`index`, `process`, `node`) and the time in
 --   microseconds. It returns an operation's name and value, or nil if the worker has nothing to do.
 --   The generator may return a second function, which gets each `op` when it has ended
--- @tfield fun(history:{op,...},opts:table,faults:{fault,...}):table check gets the operations in
---   the order in which they began. It returns a table with `["valid?"]`: true, false or "unknown".
---   The first entry of that table's `errors` becomes the headline, and its numeric fields become
---   measures. `faults:down_at(time_us)` returns the nodes that were down at a time, as keys
+-- @tfield[opt] fun(history:{op,...},opts:table,faults:{fault,...}):table check gets the operations
+--   in the order in which they began. It returns a table with `["valid?"]`: true, false or
+--   "unknown". The first entry of that table's `errors` becomes the headline, and its numeric
+--   fields become measures. `faults:down_at(time_us)` returns the nodes that were down at a time,
+--   as keys. Without `check`, a run finds only errors, broken invariants and replicas that differ
 -- @tfield[opt] fun(opts:table,history:{op,...},random:random):function final a generator for the
 --   end of the run, after all faults. Each worker performs one operation after another, until it
 --   gets nil. After the name and the value, it may return the seconds to wait before the operation

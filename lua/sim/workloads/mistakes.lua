@@ -156,6 +156,9 @@ function mistakes.inspect(workload, path)
       error(("%s is a %s, not a function"):format(field, type(workload[field])), 0)
     end
   end
+  if workload.check ~= nil and type(workload.check) ~= "function" then
+    error(("check is a %s, not a function"):format(type(workload.check)), 0)
+  end
   for _, field in ipairs({ "replies", "styles", "words" }) do
     if workload[field] and type(workload[field]) ~= "table" then
       error(("%s is a %s, not a table"):format(field, type(workload[field])), 0)

@@ -626,6 +626,12 @@ function a_world:stacks(id) end
 ---@return string? # lines of text; nil if the node is not a script, or is not running
 function a_world:describe(id) end
 
+---Asks the library of a running script a question of hearsay.internal.inspection.
+---@param id string
+---@param question string
+---@return string? # the answer as JSON; nil if the node is not a running script, or if the library could not answer
+function a_world:ask_library(id, question) end
+
 ---Copies the files of a program that runs in virtual time into a real folder. For a native
 ---program it also writes core files; see core/sim/supervisor/main/dump.h. Call it after the run, or
 ---before any other event at the current virtual time. Afterwards, the `notes` of kind "core" name

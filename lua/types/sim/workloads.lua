@@ -1,11 +1,11 @@
 ---@meta sim.workloads
 -- Written by `make docs`.
 
----A workload. It needs `operations`, `generator` and `check`.
+---A workload. It needs `operations` and `generator`.
 ---@class sim.workloads.workload
 ---@field operations table an `operation_type` for each name of an operation
 ---@field generator fun(opts:table,random:hearsay.random.random):function returns a function that generates the next operation. That function gets the worker (`index`, `process`, `node`) and the time in microseconds. It returns an operation's name and value, or nil if the worker has nothing to do. The generator may return a second function, which gets each `op` when it has ended
----@field check fun(history:sim.workloads.op[],opts:table,faults:sim.workloads.fault[]):table gets the operations in the order in which they began. It returns a table with `["valid?"]`: true, false or "unknown". The first entry of that table's `errors` becomes the headline, and its numeric fields become measures. `faults:down_at(time_us)` returns the nodes that were down at a time, as keys
+---@field check? fun(history:sim.workloads.op[],opts:table,faults:sim.workloads.fault[]):table gets the operations in the order in which they began. It returns a table with `["valid?"]`: true, false or "unknown". The first entry of that table's `errors` becomes the headline, and its numeric fields become measures. `faults:down_at(time_us)` returns the nodes that were down at a time, as keys. Without `check`, a run finds only errors, broken invariants and replicas that differ
 ---@field final? fun(opts:table,history:sim.workloads.op[],random:hearsay.random.random):function a generator for the end of the run, after all faults. Each worker performs one operation after another, until it gets nil. After the name and the value, it may return the seconds to wait before the operation
 ---@field is_behind? fun(history:sim.workloads.op[]):boolean whether the final reads lack something that may only be late. The run repeats them while they do, and not otherwise
 ---@field setup? fun(opts:table):function returns a function from a node's id to a request that the node gets first

@@ -167,6 +167,8 @@ local function good(run, decision)
   if finding.with(decision.findings, "too short") then
     text = ("nothing is wrong in %s, which is too little for %s"):format(
       format.count(#run.history, "operation"), checker_of(run))
+  elseif not workloads.has_checker(run.workload) then
+    text = workloads.ONLY_CHECKED
   else
     text = words[run.workload].good(run.results.workload, records.for_workload(run))
   end

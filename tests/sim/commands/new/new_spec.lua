@@ -158,7 +158,7 @@ describe("./sim new", function()
 
   for arguments, expected in pairs {
     ["3"] = { 254, "3 is ambiguous; it can be 3a, 3b, 3c, 3d, 3e" },
-    ["workload"] = { 254, 'there is no challenge or variant "workload"' },
+    ["cart_workload"] = { 254, 'there is no challenge or variant "cart_workload"' },
     ["7z"] = { 254, 'there is no challenge or variant "7z"' },
     ["1 a.lua b.lua"] = { 254, 'unexpected word "b.lua"' },
     ["1 no/a.lua"] = { 255, "cannot write no/a.lua" },

@@ -133,15 +133,16 @@ describe("./sim test", function()
   end
 
   it("asks for the workload where the handlers do not tell", function()
-    assert.equal("hearsay: cannot tell the workload from what the script handles (ping): "
-      .. "name it with -w. Your own service needs your own workload (./sim help extending)\n",
+    assert.matches("^hearsay: cannot tell the workload from what the script handles %(ping%): "
+      .. "name it with %-w.\nTo write a workload for your own service:\n  ./sim new workload ",
       sim('node.on("ping", function() end)', "").err)
   end)
 
   it("advises a workload of one's own for each example of a service", function()
     for _, name in ipairs({ "cart", "lock", "registry" }) do
       local ran = sh:run(("./sim test challenges/examples/%s.lua"):format(name))
-      assert.matches("needs your own workload (./sim help extending)", ran.err, 1, true)
+      assert.matches(("./sim new workload challenges/examples/%s.lua\n"):format(name), ran.err, 1,
+        true)
     end
   end)
 end)

@@ -102,26 +102,25 @@ end)
 
 describe("a workload is inferred from what a script handles:", function()
   local UNKNOWN = "cannot tell the workload from what the script handles "
-  local OWN = "name it with -w. Your own service needs your own workload (./sim help extending)"
+  local OWN = "To write a workload for your own service:\n  ./sim new workload mine.lua"
   for types, expected in pairs({
     ["echo"] = "echo", ["generate hello"] = "unique-ids", ["topology broadcast read"] = "broadcast",
     ["cas read write request_vote"] = "lin-kv",
     ["send poll commit_offsets list_committed_offsets"] = "kafka",
-    ["topology broadcast"] = UNKNOWN .. "(topology, broadcast): " .. OWN,
+    ["topology broadcast"] = UNKNOWN .. "(topology, broadcast): name it with -w.\n" .. OWN,
     ["brodcast read"] = UNKNOWN .. "(brodcast, read): did you mean broadcast in place of brodcast?",
     [""] = UNKNOWN .. "(nothing): a node registers handlers with node.on, and a server file must "
-      .. "require sim.server. Otherwise " .. OWN,
-    ["add push read"] = UNKNOWN .. "(add, push, read): " .. OWN
-      .. "; for a Maelstrom workload, pick one of g-set, g-counter, pn-counter",
-    ["txn"] = UNKNOWN .. "(txn): " .. OWN
-      .. "; for a Maelstrom workload, pick one of txn-rw-register, txn-list-append",
+      .. "require sim.server. Otherwise name it with -w",
+    ["add push read"] = UNKNOWN .. "(add, push, read): name it with -w: g-set, g-counter or "
+      .. "pn-counter.\n" .. OWN,
+    ["txn"] = UNKNOWN .. "(txn): name it with -w: txn-rw-register or txn-list-append.\n" .. OWN,
   }) do
     it(types, function()
       local list = {}
       for word in types:gmatch("%S+") do
         list[#list + 1] = word
       end
-      local name, message = workloads.infer(list)
+      local name, message = workloads.infer(list, "mine.lua")
       assert.equal(expected, name or message)
     end)
   end

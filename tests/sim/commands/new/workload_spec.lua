@@ -1,0 +1,143 @@
+-- #slow
+-- `new workload` leads from a script to a search.
+
+local json = require "hearsay.json"
+local shell = dofile("tests/helpers/shell.lua")
+
+local KEY = "verdict-record"
+
+local sh = shell.open(teardown)
+
+local function sim(words)
+  return sh:run(sh.root .. "/sim " .. words, { cwd = sh.folder })
+end
+
+local function verdict(words)
+  local ran = sim(words .. " --json")
+  return assert(json.decode(ran.out), ran.err)[KEY]
+end
+
+-- Writes a script and its workload. Returns the words that run both, and the workload's text.
+local function generate(name, code)
+  sh:write(name .. ".lua", 'local node = require "hearsay"\n' .. code)
+  local ran = sim("new workload " .. name .. ".lua")
+  assert.equal(0, ran.status, ran.err)
+  return assert(ran.out:match(" explore ([^\n]*)")), sh:read(name .. "_workload.lua")
+end
+
+-- Only a request with the lock's name and both parts of its grant reaches the gap.
+local LOCKS = [[local grants, count = {}, 100
+  node.on("acquire", { name = "string" }, function(msg)
+    count = count + 1
+    grants[msg.body.name] = { token = "t" .. count, fence = count }
+    return { type = "granted", grants = { grants[msg.body.name] } }
+  end)
+  node.on("release", { name = "string", token = "string", fence = "integer" }, function(msg)
+    local grant = grants[msg.body.name] or {}
+    if grant.token == msg.body.token and grant.fence == msg.body.fence then %s end
+    return { type = "release_ok" }
+  end)]]
+
+describe("a generated workload", function()
+  it("finds a bug that needs the values of an earlier reply", function()
+    local words = generate("faulty", LOCKS:format('error("released")'))
+    local found = json.decode(sim("explore --json --seeds 1 " .. words).out)
+    assert.matches("faulty.lua:10: released", found.failures[1][KEY].headline)
+  end)
+
+  it("says in a pass how little it has checked, until it gets a checker", function()
+    local words, text = generate("correct", LOCKS:format(""))
+    for _, command in ipairs({ "test --no-report --time-limit 2 ", "explore --seeds 30 " }) do
+      local found = verdict(command .. words)
+      assert.equal("VALID", found.mark)
+      assert.matches("only errors, invariants and replicas were checked", found.headline)
+    end
+    assert.matches("only errors.*has the same results", sim("check").out)
+    sh:write("correct_workload.lua", (text:gsub("%-%- function.-\n%-%- end", function(comment)
+      return (("\n" .. comment):gsub("\n%-%- ", "\n"))
+    end)))
+    assert.equal("the checker found nothing wrong",
+      verdict("test --no-report --time-limit 2 " .. words).headline)
+  end)
+
+  it("sends a value of each type, and leaves out the library's own messages", function()
+    local words, text = generate("types", [[
+      require("hearsay.crdt.gossip").start(require("hearsay.crdt.g_counter").new())
+      node.on("topology", function(msg) return msg.body.topology and { type = "topology_ok" } end)
+      node.on("state", { ["end"] = "any", ["a b"] = "integer", c = "natural", d = "number",
+        e = "seconds", f = "string?", g = "boolean", h = "array", i = "object" }, function()
+        return { type = "ok" }
+      end)]])
+    assert.equal(1, select(2, text:gsub("\n  %S+ = {", "")))
+    local results = json.decode(sim("test --json --no-report --time-limit 2 " .. words).out)
+    assert.same({ "VALID", results.stats.count }, { results[KEY].mark, results.stats["ok-count"] })
+  end)
+
+  it("takes a field's values from a list or a function, and names a mistake", function()
+    sh:write("picky.lua", [[require("hearsay").on("put", function(msg)
+      assert(msg.body.key == "x" and msg.body.value > 10)
+      return { type = "put_ok", key = "y" }
+    end)]])
+    local function with(fields)
+      return "test picky.lua --no-report --time-limit 2 -w " .. sh:write("fields.lua",
+        ('return require("sim.workloads").from_fields { put = { %s } }'):format(fields))
+    end
+    local fields = 'key = { "x" }, value = function(random) return 10 + random:upto(9) end'
+    assert.equal(0, sim(with(fields)).status)
+    assert.matches("put.key: expected a list of values", sim(with('key = "text"')).err)
+  end)
+end)
+
+describe("new workload", function()
+  it("passes parameters on, takes a file's name, and overwrites nothing", function()
+    sh:write("named.lua", [[local node = require "hearsay"
+      node.on(node.parameters({ name = "a" }, ...).name, function() end)]])
+    assert.matches("explore named.lua name=b %-w w.lua",
+      sim("new workload named.lua name=b w.lua").out)
+    assert.matches("\n  b = {}", sh:read("w.lua"))
+    assert.matches("already exists", sim("new workload named.lua w.lua").err)
+  end)
+
+  it("says why a script gives no workload", function()
+    sh:write("broken.lua", "local = 1")
+    sh:write("empty.lua", 'require "hearsay"')
+    sh:write("other.py", "")
+    for script, why in pairs({ [""] = "expected a script", ["broken.lua"] = "broken.lua:1",
+      ["empty.lua"] = "handles no requests", ["other.py"] = "not a Lua script",
+      ["missing.lua"] = "no such file" }) do
+      assert.matches(why, sim("new workload " .. script).err)
+    end
+  end)
+end)
+
+describe("each seed gets new variables", function()
+  local ECHO = "test --no-report --time-limit 2 --test-count 3 " .. sh:write("echo.lua",
+    'require("hearsay").on("echo", function() return { type = "echo_ok" } end)') .. " "
+
+  it("in a workload, in its globals and in its modules", function()
+    sh:write("counts.lua", "return { count = 0 }")
+    sh:write("leaky.lua", [[local count, module = 0, require "counts"
+      total = total or 0
+      return {
+        operations = { echo = { request = function() return { echo = 1 } end, reply = {} } },
+        generator = function() return function()
+          count, total, module.count = count + 1, total + 1, module.count + 1
+          return "echo"
+        end end,
+        check = function(history)
+          return { ["valid?"] = count == #history and total == count and module.count == count }
+        end }]])
+    assert.equal(0, sim(ECHO .. "-w leaky.lua").status)
+  end)
+
+  it("in a fault", function()
+    sh:write("first.lua", [[local has_begun = false
+      return { begin = function()
+        print(has_begun and "again" or "the first time")
+        has_begun = true
+        return { text = "nothing", heal = function() end }
+      end }]])
+    local ran = sim(ECHO .. "--faults first.lua@0-1")
+    assert.equal(3, select(2, (ran.out .. ran.err):gsub("the first time", "")))
+  end)
+end)
