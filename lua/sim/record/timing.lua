@@ -12,6 +12,9 @@ local timeline = require "sim.record.timeline"
 ---@field is_undecided true? true if the checker's errors prove nothing, since more time may help
 ---@field skipped integer? set if skipping this many seconds after the wait removed some errors
 ---@field crash string? describes a node's crash that happened only in that wait
+---@field needs_reads true? true if later reads have passed, but a run fails whose first reads come
+---   `seconds` after the load
+---@field is_silent true? true if the nodes of that run had stopped sending messages by then
 ---@field options table<string, number>? the options that give the nodes more time
 ---@field delay sim.Delay? set if the values or answers have arrived
 ---@field unreached integer? the duration in seconds of a pending timer that was too long for a

@@ -25,6 +25,7 @@ local incidents = require "sim.record.incidents"
 local json = require "hearsay.json"
 local overwrites = require "sim.services.overwrites"
 local topology_setup = require "sim.run.topology_setup"
+local late_pass = require "sim.run.settling.late_pass"
 local late_values = require "sim.run.settling.late_values"
 local leader = require "sim.nemesis.leader"
 local limits = require "sim.options.limits"
@@ -112,6 +113,7 @@ local function make_history(run)
   run.duration_us = run:time_us()
   run:wait(SAVING)
   own_workload.settle(run)
+  late_pass.review(run)
 end
 
 -- Takes a run through all its phases, or up to the failure that ends it.
@@ -152,17 +154,6 @@ local function judge_probes(run, record)
   local is_wrong = finding.has(probed.decision.cause, "wrong result")
   record.judged_probes = run.probes
   return (is_wrong or probed.interrupted) and probed or record
-end
-
--- Returns the result of the wait for late values. If they have come, it also has the record of the
--- run with the reads that show them.
-local function judge_lateness(run, record)
-  local lateness = run.lateness
-  if lateness.reads then
-    local extended = judge(setmetatable(lateness.reads, { __index = run }), lateness.checked)
-    extended.logs, lateness.extended = record.logs, extended
-  end
-  return lateness
 end
 
 -- Returns the name of the workload, or nil and a message.
@@ -337,6 +328,7 @@ function runner.run(opts, how)
   end
   run = new_driver(opts, name, rules, layout, cluster, log)
   run.without_spread, run.max_wait = how.without_spread, how.max_wait
+  run.reads_once = how.reads_once
   if cluster.servers or opts.recovery and opts.engine.is_virtual then
     run.control = new_control(run, folder)
   end
@@ -371,7 +363,7 @@ function runner.run(opts, how)
     if how.tells_late and not opts.recovery then
       late_values.after_verdict(run, record)
     end
-    record.lateness = run.lateness and judge_lateness(run, record)
+    record.lateness = run.lateness
     record = due_times.review(run, record)
   end
   local mistake = cluster.servers and cluster.servers:review(record)

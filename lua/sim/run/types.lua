@@ -11,6 +11,7 @@
 ---   succeeded, because the caller ignores that finding
 ---@field max_wait integer? the seconds after which a checker has the last word, although the
 ---   outcome may still change
+---@field reads_once boolean? true if the final reads are not repeated while they lack values
 ---@field tells_late boolean? true to wait for missing values after the verdict, so that
 ---   sim.run.follow_up can tell late from lost. A run with --recovery always waits for them
 

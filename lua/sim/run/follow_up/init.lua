@@ -1,9 +1,9 @@
 --- Finds out whether the nodes of a failed run were only slow. The result is added to the run's
 --- record, and sim.verdict.detect.timing makes a finding from it.
 ---
---- The run itself has waited for its missing values, see sim.run.settling. A stuck node or a
---- client's time-out needs a repeat with a longer limit. Outside a search, the simulator's work on
---- that repeat is limited.
+--- The run itself has waited for its missing values, see sim.run.settling. Values that have come, a
+--- stuck node and a client's time-out each need a repeat with a longer limit. Outside a search, the
+--- simulator's work on that repeat is limited.
 
 local decide = require "sim.verdict.decide"
 local extension = require "sim.base.extension"

@@ -1,6 +1,7 @@
---- Distinguishes late values and replies from lost values and stuck nodes. The run has already
---- waited for its values. For a stuck node, it is repeated with a longer --recovery. If the longer
---- run passes, the program was only late, and the user can allow the delay with an option.
+--- Distinguishes late values and replies from lost values and stuck nodes. If the run's own wait
+--- has seen its values arrive, sim.run.settling.proof decides. For a stuck node, the run is
+--- repeated with a longer --recovery. If the longer run passes, the program was only late, and the
+--- user can allow the delay with an option.
 
 local ending = require "sim.diagnosis.ending"
 local finding = require "sim.verdict.finding"
@@ -10,13 +11,12 @@ local lists = require "sim.base.lists"
 local more_time = require "sim.run.follow_up.more_time"
 local own_workload = require "sim.run.settling.own_workload"
 local policy = require "sim.verdict.policy"
+local proof = require "sim.run.settling.proof"
 local reruns = require "sim.run.reruns"
 local timeline = require "sim.record.timeline"
 local timing = require "sim.record.timing"
 
 local lateness = {}
-
-local MARGIN = 2 -- we suggest this many times the delay, since other seeds may take longer
 
 -- Returns the delay that a search tolerates: the user's --recovery, or else time to back off after
 -- a long outage. It is 0 if `options` extend a limit that the user has set.
@@ -76,7 +76,7 @@ local function is_fixed_by_time(run, cause, extended)
   end
   local marks = policy.of(run, "search")
   return not lists.find(extended.decision.findings, function(found)
-    return (marks[found.code] == "INVALID" or marks[found.code] == "UNKNOWN")
+    return lists.contains({ "INVALID", "OVERLOOKED", "UNKNOWN" }, marks[found.code])
       and not reruns.shows(run, found)
   end)
 end
@@ -93,20 +93,26 @@ local function only_timer(run)
     or nil
 end
 
--- Returns the result of the run's own wait for its values.
+-- Returns the result of the run's own wait for its values. If they have come, it must be proven.
 ---@param run sim.Run
 ---@param cause sim.Finding
 ---@return sim.LongerWait
----@return sim.Run? # the run with the later reads, if it passed
+---@return sim.Run? # the run with a longer --quiet-time, if it passed
 local function of_values(run, cause)
-  local waited = assert(run.lateness)
-  local seconds, extended = waited.wait.seconds, waited.extended
-  if not (extended and is_fixed_by_time(run, cause, extended)) then
-    return waited.wait
+  local arrival = assert(run.lateness).arrival
+  if not arrival then
+    return run.lateness.wait
   end
-  local delay = { seconds = seconds, missed_seconds = waited.missed_seconds, is_of_values = true,
-    cured = reruns.cured(run, extended), timer = only_timer(run) }
-  return { options = { ["quiet-time"] = MARGIN * seconds }, delay = delay }, extended
+  local extended, refutation = proof.run(run, arrival,
+    function(other) return not reruns.shows(other, cause) end)
+  if not extended then
+    return assert(refutation)
+  elseif not is_fixed_by_time(run, cause, extended) then
+    return { options = { ["quiet-time"] = extended.opts.quiet_time } }
+  end
+  local delay = { seconds = arrival.seconds, missed_seconds = arrival.missed_seconds,
+    is_of_values = true, cured = reruns.cured(run, extended), timer = only_timer(run) }
+  return { options = { ["quiet-time"] = extended.opts.quiet_time }, delay = delay }, extended
 end
 
 -- Repeats a run whose nodes do not answer with a longer --recovery. If it then passes, this
@@ -129,11 +135,11 @@ local function of_answers(run, cause, terms, is_long)
   elseif not is_fixed_by_time(run, cause, extended) then
     return { options = options, unreached = unreached }
   end
-  local waited = extended.lateness
-  if waited and waited.extended then -- its values were late too
-    options["quiet-time"], extended = MARGIN * waited.wait.seconds, waited.extended
+  local lack = extended.lateness and lists.find(extended.findings, lacks.may_be)
+  local for_values = lack and select(2, of_values(extended, lack))
+  if for_values then -- its values were late too
+    options["quiet-time"], extended = for_values.opts.quiet_time, for_values
   end
-  ---@cast extended -?
   local delay = { seconds = waited_in(extended), cured = reruns.cured(run, extended),
     timer = only_timer(run), is_of_values = extended.history[#extended.history].round ~= nil }
   return { options = options, delay = delay, unreached = unreached }, extended

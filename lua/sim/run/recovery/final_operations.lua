@@ -8,6 +8,7 @@ local extension = require "sim.base.extension"
 local final_lists = require "sim.run.recovery.final_lists"
 local format = require "sim.base.format"
 local histories = require "sim.record.history"
+local late_pass = require "sim.run.settling.late_pass"
 local lists = require "sim.base.lists"
 local mistakes = require "sim.workloads.mistakes"
 local randoms = require "hearsay.random"
@@ -15,7 +16,6 @@ local readiness = require "sim.run.recovery.readiness"
 local requests = require "sim.run.requests"
 local timeline = require "sim.record.timeline"
 local timing = require "sim.record.timing"
-local warnings = require "sim.base.warnings"
 
 local FINAL_LIMIT = 10 -- seconds in which final operations may begin
 -- more final operations than this at one instant mean that `final` never ends
@@ -124,8 +124,11 @@ local function attempt(run, progress)
   if opts.idle and opts.recovery and not opts.engine.server and readiness.has_majority(run) then
     retry_unanswered(run, first)
   end
-  progress.is_behind = progress.seconds > 0 and run.rules.is_behind
+  progress.is_behind = progress.seconds > 0 and not run.reads_once and run.rules.is_behind
     and run.rules.is_behind(histories.for_checker(run.history))
+  if progress.is_behind and not run.round then
+    progress.history, progress.duration_us = lists.append({}, run.history), run:time_us()
+  end
   local needs_answers = timeline.effective(run)[1] or run.round
   return not progress.is_behind and (not needs_answers or are_answered(run, first))
 end
@@ -135,9 +138,10 @@ end
 ---@param has_passed boolean
 local function finish(run, progress, has_passed)
   if has_passed and run.round then
-    warnings.add(run.warnings, "late values", "the final reads", nil,
-      ("they showed all values only %s after the load"):format(
-        format.seconds((run:time_us() - progress.began_us) * 1000)))
+    late_pass.note(run, { history = progress.history, duration_us = progress.duration_us,
+      seconds = run:time_us() / 1e6 - run.opts.time_limit, was_behind = true,
+      warning = ("they showed all values only %s after the load"):format(
+        format.seconds((run:time_us() - progress.began_us) * 1000)) })
   end
 end
 

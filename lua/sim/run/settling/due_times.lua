@@ -83,7 +83,7 @@ end
 ---@return sim.Run
 function due_times.review(run, record)
   local wait = run.settled
-  if not wait or wait.busy or record.interrupted or record.problems[1]
+  if not wait or wait.busy or wait.needs_reads or record.interrupted or record.problems[1]
     or run.opts.engine.server then
     return record
   end

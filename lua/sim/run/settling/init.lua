@@ -21,7 +21,7 @@
 ---
 --- own_workload.lua applies these rules to a user's workload, and late_values.lua to final reads
 --- with a deadline. After a steady failure, due_times.lua skips time to look for work that is due
---- later.
+--- later. Reads that pass in this wait do not show that values were late: only proof.lua does.
 
 local lists = require "sim.base.lists"
 local randoms = require "hearsay.random"

@@ -1,6 +1,7 @@
---- Tells late values from lost ones, in a run whose final reads have a deadline: Maelstrom's 10 s,
---- or --quiet-time. The run goes on, and repeats its last reads outside the history until they lack
---- nothing. The verdict on the history stands, and sim.run.follow_up adds the result to it.
+--- Waits for the values that a run lacks, if its final reads have a deadline: Maelstrom's 10 s, or
+--- --quiet-time. The run goes on, and repeats its last reads outside the history until they lack
+--- nothing. The verdict on the history stands. If the values have come, sim.run.follow_up lets
+--- sim.run.settling.proof decide whether they were late.
 ---
 --- The probes of --recovery write, and a write may repair what a node lacks. So a run with
 --- --recovery waits before its probes. Any other run waits after its verdict.
@@ -25,20 +26,10 @@ local settling = require "sim.run.settling"
 local stale = require "sim.services.stale"
 local timing = require "sim.record.timing"
 
---- The facts of a run that later reads replace.
----@class sim.Reads
----@field history sim.Operation[]
----@field contents sim.Contents[]?
----@field content_reads sim.ContentRead[]?
----@field duration_us integer?
-
---- The result of the wait for late values.
+--- The result of the wait for missing values.
 ---@class sim.Lateness
 ---@field wait sim.LongerWait
----@field reads sim.Reads? the reads that lacked nothing, if the values have come
----@field checked sim.CheckedWorkload? the checker's result for those reads
----@field missed_seconds integer? the last look before them, in seconds since the load ended
----@field extended sim.Run? the record of the run with those reads
+---@field arrival sim.Arrival? set if later reads have lacked nothing
 
 local late_values = {}
 
@@ -79,14 +70,13 @@ local function read_again(run, history)
   return run.history
 end
 
--- Repeats the reads of --converge.
+-- Repeats the reads of --converge, and returns the nodes' data.
 ---@param run sim.Driver
----@param reads sim.Reads
-local function compare_again(run, reads)
+---@return sim.Contents[]
+local function compare_again(run)
   local own_reads = run.content_reads
   local _ <close> = setmetatable({}, { __close = function() run.content_reads = own_reads end })
-  reads.contents = converge.read(run, run.timeout)
-  reads.content_reads = run.content_reads
+  return converge.read(run, run.timeout)
 end
 
 -- Waits until the reads lack nothing, and returns the result.
@@ -95,11 +85,11 @@ end
 ---@param lacking sim.Finding[]
 ---@return sim.Lateness
 local function wait(run, checked, lacking)
-  local reads = { history = run.history } ---@type sim.Reads
+  local reads = { history = run.history } -- the facts of the run that later reads replace
   local lacks_in_history = run.before_final_count
     and lists.find(lacking, function(found) return found.code ~= "diverged" end)
   local seconds, missed_seconds = settling.seconds(run), nil
-  local first_pass ---@type sim.Lateness?
+  local arrival ---@type sim.Arrival?
   ---@return sim.Look
   local function look()
     missed_seconds, seconds = seconds, settling.seconds(run)
@@ -109,14 +99,12 @@ local function wait(run, checked, lacking)
       checked = results.check_workload(view)
     end
     if run.contents then
-      compare_again(run, reads)
+      reads.contents = compare_again(run)
     end
     local is_judged = not lacks_in_history or checked.result["valid?"] ~= false
     local is_good = is_judged and not lacks_in(view, checked)[1]
-    if is_good and not first_pass then
-      first_pass = { wait = { seconds = seconds }, missed_seconds = missed_seconds,
-        checked = checked, reads = { history = reads.history, contents = reads.contents,
-          content_reads = reads.content_reads, duration_us = run:time_us() } }
+    if is_good and not arrival then
+      arrival = { seconds = seconds, missed_seconds = missed_seconds, work = run.world:work() }
     end
     return { is_good = is_good, is_last = is_good, is_read = true,
       extent = settling.extent(checked.result) }
@@ -125,7 +113,8 @@ local function wait(run, checked, lacking)
     first = { is_good = false, is_read = true, extent = settling.extent(checked.result) },
     look = look, is_decisive = run.opts.recovery ~= nil, max_seconds = run.max_wait,
     deadlines = { timing.back_off(run), run.opts.recovery } })
-  return settled.last.is_good and first_pass or { wait = settling.in_vain(run, settled) }
+  return { wait = settling.in_vain(run, settled),
+    arrival = settled.last.is_good and arrival or nil }
 end
 
 -- Returns the findings for which a run should wait, or nil if it should not.
@@ -156,8 +145,9 @@ end
 ---@param run sim.Driver
 ---@return boolean
 function late_values.attempt(run)
+  local is_refuted = run.settled and run.settled.needs_reads
   if not (run.opts.engine.is_virtual and (run.rules.final or run.contents))
-    or script_error(run) then
+    or run.reads_once or is_refuted or script_error(run) then
     return true
   end
   run.checked = run.checked or results.check_workload(run)
@@ -169,13 +159,15 @@ function late_values.attempt(run)
 end
 
 --- Waits for the values that a judged run lacks, and sets `run.lateness`. The run's record stays
---- valid if the wait fails. Servers get no such wait, because it would take minutes.
+--- valid if the wait fails. Servers get no such wait, because it would take minutes. Nor do
+--- nodes whose bug the run has shown already.
 ---@param run sim.Driver
 ---@param record sim.Run
 function late_values.after_verdict(run, record)
   local has_ended = record.interrupted or record.problems[1] or run.has_finished
-    or finding.first(record.findings, "script error")
-  local lacking = not (has_ended or run.opts.engine.server)
+  local has_proven_bug = finding.first(record.findings, "script error")
+    or finding.first(record.findings, "endless retries")
+  local lacking = not (has_ended or has_proven_bug or run.opts.engine.server)
     and worth_a_wait(record, record.findings)
   if not lacking then
     return

@@ -2,8 +2,9 @@
 --- word. They may call a declared service late, or show a value late.
 ---
 --- While the checker fails, the final operations are repeated. A run that fails in the end keeps
---- its first ones. With --quiet-time the user has set a deadline, so the run is judged at that
---- time. A run in real time waits only while it fails.
+--- its first ones, and a run that passes needs the proof of sim.run.settling.late_pass. With
+--- --quiet-time the user has set a deadline, so the run is judged at that time. A run in real time
+--- waits only while it fails.
 ---
 --- If all final operations have `is_read`, each repeat replaces the one before, so the checker sees
 --- only the latest. Otherwise the earlier ones stay in the history without `final`.
@@ -16,6 +17,7 @@ local declared = require "sim.services.declared"
 local extension = require "sim.base.extension"
 local final_operations = require "sim.run.recovery.final_operations"
 local histories = require "sim.record.history"
+local late_pass = require "sim.run.settling.late_pass"
 local lists = require "sim.base.lists"
 local pending = require "sim.diagnosis.pending"
 local refutations = require "sim.checkers.refutations"
@@ -170,11 +172,11 @@ local function wait(run, first, behind, errors)
     warnings.add(run.warnings, "later calls", "the services", nil,
       "the checker passed, and failed after later calls. If those are right, end the run earlier "
         .. "with --quiet-time")
-  elseif not first.is_good and run.round ~= round
-    and not warnings.find(run.warnings, "late values") then
-    warnings.add(run.warnings, "late values", "the final reads", nil,
-      ("they passed only %.0f s after the load. To set a deadline, use --quiet-time"):format(
-        settled.changed_us / 1e6 - run.opts.time_limit))
+  elseif not first.is_good and run.round ~= round then
+    local seconds = settled.changed_us / 1e6 - run.opts.time_limit
+    late_pass.note(run, { history = history, duration_us = duration_us, seconds = seconds,
+      was_behind = behind == true, warning = ("they passed only %.0f s after the load. To set a "
+        .. "deadline, use --quiet-time"):format(seconds) })
   end
   -- The duration leaves out the time in which nothing happened.
   run.duration_us = math.max(duration_us, select(2, calls_of(run)),

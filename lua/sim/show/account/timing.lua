@@ -127,6 +127,13 @@ local function waited_in_vain(run)
     return ("The run also fails within %s s after the load: %s"):format(seconds,
       format.clean(wait.crash))
   end
+  if wait.needs_reads then
+    local is_silent = wait.is_silent and run.opts.nodes[2]
+    return ("%s Later reads pass only because of the earlier ones. A run that first reads %s s "
+      .. "after the load fails too."):format(is_silent
+        and "The nodes were silent until a client came, so a timer is missing."
+        or "Time alone does not help.", seconds)
+  end
   local is_missing = workloads.get(run.workload).spreads and (workload["lost-count"] or 0) > 0
   local failure = is_missing and "The values were still missing" or "The run still failed"
   local text = ("%s %s s after the load."):format(failure, seconds)

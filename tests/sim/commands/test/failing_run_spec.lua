@@ -53,17 +53,65 @@ describe("the wait for late values", function()
   local options = require "sim.options"
   local runner = require "sim.run.runner"
 
-  -- Returns the run with its follow-up, and the work of its world. No second run may start.
+  -- Returns the run with its follow-up, the work of its world, and the number of further runs.
   local function follow(script, ...)
     local opts = options.describe({ sh:write("mine.lua", script), "--node-count", "3",
       "--time-limit", "5", ... })
     local first = assert(runner.run(opts, { tells_late = true }))
     local world <close> = first.world
-    local work, real = world:work(), runner.run
+    local work, real, repeats = world:work(), runner.run, 0
     local _ <close> = setmetatable({}, { __close = function() runner.run = real end })
-    function runner.run() error("a second run") end
-    return follow_up.of(first), work
+    function runner.run(...)
+      repeats = repeats + 1
+      return real(...)
+    end
+    local followed = follow_up.of(first)
+    return followed, work, repeats
   end
+
+  it("needs one more run for values that have come, and none for the others", function()
+    assert.same({ 1, 0 }, { select(3, follow(LATE)), (select(3, follow(NODE))) })
+  end)
+
+  -- It passes its values on only when a client reads, long after the load.
+  local ON_READ = NODE:gsub('"read", function%(%)', "%0 on_read()")
+    .. "local began = node.now() function on_read() local _ = node.now() > began + 12 "
+    .. "and tell(values) end "
+  ON_READ = "local on_read " .. ON_READ
+
+  it("calls values lost that only a read sets off, and advises no longer wait", function()
+    local ran = sim("test", ON_READ)
+    assert.matches("INVALID %d+ values lost.*silent until a client came", ran.text)
+    assert.not_matches("quiet%-time", ran.text)
+  end)
+
+  it("calls no nodes silent that go on sending", function()
+    local lost, _, repeats = follow(ON_READ .. "node.every(5, function() tell({}) end)")
+    assert.same({ "history", true, 2 },
+      { lost.decision.cause.code, lost.wait.needs_reads, repeats })
+    assert.is_nil(lost.wait.is_silent)
+  end)
+
+  it("advises the wait that passes, if the values take longer without the reads", function()
+    local script = ON_READ .. "node.every(5, function() tell({}) end) "
+      .. "node.every(100, function() tell(values) end)"
+    local quiet = follow(script).wait.options["quiet-time"]
+    assert.equal(0, sim("test", script, SMALL .. " --quiet-time " .. quiet).status)
+  end)
+
+  it("advises no wait in which a node would fail", function()
+    local lost = follow("local idle " .. LATE:gsub('"read", function%(%)', "%0 idle = 0")
+      .. "idle = 0 node.every(1, function() idle = idle + 1 if idle > 70 then os.exit(3) end end)")
+    assert.same({ "history" }, { lost.decision.cause.code, lost.wait.delay })
+  end)
+
+  it("does not follow endless retries", function()
+    local lost = follow(NODE .. [[node.after(1, function()
+      repeat until require("hearsay.kv").lin:read("missing")
+    end)]])
+    assert.truthy(finding.first(lost.findings, "endless retries"))
+    assert.same({ "history" }, { lost.decision.cause.code, lost.wait })
+  end)
 
   it("is part of the same run, and leaves its record as it is", function()
     local late = follow(LATE)

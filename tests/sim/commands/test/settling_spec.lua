@@ -349,6 +349,15 @@ describe("a run of one of Maelstrom's workloads", function()
     assert.equal("history", found[KEY].kind)
   end)
 
+  it("proves the delay of values that --recovery allows after a fault of our own", function()
+    local function mark(condition)
+      return test(sh:write("shy.lua", SHY:format(condition)) .. " -w g-set --node-count 1 "
+        .. "--concurrency 1 --recovery 60 --faults pause:n0@1-2")[KEY].mark
+    end
+    assert.equal("VALID", mark("node.now() - began > 30"))
+    assert.equal("INVALID", mark("reads > 1"))
+  end)
+
   it("calls no value late that only a probe's write would bring", function()
     local script = SHY:format("has_late_add"):gsub("values:add", "has_late_add = reads > 0 %0")
     assert.equal("history",
@@ -382,6 +391,18 @@ describe("a run of a user's workload with final reads", function()
 
   it("waits for a cache that expires without a timer", function()
     assert.equal("VALID", test(shy("node.now() - began > 100") .. workload(""))[KEY].mark)
+  end)
+
+  it("fails if the first read repairs a cache, also in a search and when checked again", function()
+    for _, change in ipairs({ "", UNDECLARED }) do
+      local words = shy("reads > 1") .. workload(change)
+      local found = test(words)
+      assert.same({ "INVALID", "history" }, { found[KEY].mark, found[KEY].kind })
+      assert.not_matches("late values", json.encode(found.warnings))
+      assert.matches("only because of the earlier.*has the same results",
+        (sim("check").out:gsub("%s+", " ")))
+      assert.equal(1, results("explore --seeds 1 --no-shrink " .. words)["invalid-count"])
+    end
   end)
 
   it("fails with its first final reads if the values never come", function()
