@@ -216,6 +216,24 @@ describe("a file of arrows", function()
   })
 end)
 
+describe("a name", function()
+  reads("graph.intra", {
+    { "Porto,+Portugal12 Lyon,+France7 14\nLyon,+France7 Graz3 9\n",
+      "Graz3~Lyon +France7:9 Lyon +France7~Porto +Portugal12:14" },
+    { "from,to\nRack 1,Rack 2\n", "Rack 1~Rack 2" },
+    { "hub: ann bob\n", "ann~hub bob~hub" },
+    { "Boston: Chicago Denver\nChicago: Denver\n", "Boston~Chicago Boston~Denver Chicago~Denver" },
+    { "from,to\nMalmo\u{308},Malma\u{308}\n", "Malma\u{308}~Malmo\u{308}" },
+  })
+
+  refuses("graph.txt", {
+    { "Boston: New York\nChicago: New York\n", 'line 1: is "New York" one node?' },
+    { "boston: new york\nchicago: boston new york\n", 'line 1: is "new york" one node?' },
+    { "from,to\nMalm\u{F6},Lund\nLund,Malmo\u{308}\n", "how an accent is stored" },
+    { "from,to\nKiel,Lund\nLund,Kiel\u{200B}\n", "an invisible character" },
+  })
+end)
+
 describe("JSON", function()
   reads("graph.json", {
     { '{"a": ["b "], "b": ["a", "c"], "c": ["b"], "d": []}', "a~b b~c d" },
@@ -227,12 +245,14 @@ describe("JSON", function()
     { '{"nodes": [{"id": "a"}, {"id": "b"}], "links": [{"source": 1, "target": 0}]}', "a~b" },
     { '{"nodes": [{"name": "a"}, {"name": "b"}], "links": [{"from": "a", "to": "b"}]}', "a~b" },
     { '{"elements": {"edges": [{"data": {"source": "a", "target": "b"}}]}}', "a~b" },
+    { '{"edges": [{"data": {"x": 1}, "latency": 5, "source": "a", "target": "b"}]}', "a~b:5" },
   })
 
   refuses("graph.json", {
     { '{\n"n0": ["n1"],\n}', "line 3: expected a graph in JSON" },
     { '{"nodes": [{"id": [0, 0]}], "edges": [{"source": [0, 0], "target": [0, 0]}]}',
       "node 1: the id of a node must be a string or a number" },
+    { '{"regions": ["a"], "latency": [[1]]}', "give it as --network" },
     { '{"a": {"b": 5}}', 'the entry "a": expected neighbours' },
     { "[[0, 1, 1], [1, 0, 0], [1, 0, 0]]", "link 1: is it a link?" },
     { '{"nodes": ["a"], "links": [["a", "x"]]}', 'link 1: there is no node with the id "x"' },
@@ -257,7 +277,28 @@ describe("GraphML", function()
     assert.equal("n0~n1:2.5 n1~n2:9", (read(FILE:format("&lt;b>", 2), "zoo.graphml")))
   end)
 
+  local KEY = '<key id="d" for="edge" attr.name="latency"/>'
+  local EDGE = '<edge source="a" target="b"><data key="d">4</data></edge>'
+
+  reads("graph.graphml", {
+    { "<graphml>" .. KEY .. '<graph><edge id="a->b" source="a" target="b"><data key="d">4'
+      .. "<!-- and -->5</data></edge></graph></graphml>", "a~b:45" },
+    { '<!DOCTYPE graphml SYSTEM "x.dtd"><g:graphml><g:graph><g:edge source="a" target="b"/>'
+      .. '<y:edge source="b" target="c"/></g:graph></g:graphml>', "a~b" },
+    { '<graphml><desc>nested</desc>' .. KEY .. '<graph><node id="a"><graph><node id="b"/></graph>'
+      .. '</node><edge source="a" target="b"><data key="d">4</data><graph><data key="d">9</data>'
+      .. '</graph><data key="x"><node id="c"/></data></edge></graph></graphml>', "a~b:4" },
+    { '<graphml><key id="p" for="port" attr.name="latency"><default>7</default></key><graph>'
+      .. '<edge source="a" sourceport="p" target="b"/></graph></graphml>', "a~b" },
+  })
+
   refuses("graph.graphml", {
+    { "<graphml><graph>" .. EDGE .. "</graph>\n<graph/></graphml>", "line 2: the file has a" },
+    { '<graphml><graph>\n<locator href="x"/></graph></graphml>', "line 2: a locator refers" },
+    { "<graphml><graph><hyperedge/></graph></graphml>", "a hyperedge is not a link" },
+    { '<!DOCTYPE g [<!ENTITY x "a">]><graphml/>', "has an ENTITY" },
+    { "<graphml><graph>\n<node id='a'></graph></graphml>", 'line 2: expected </node>' },
+    { "<graphml><graph><node id=a/></graph></graphml>", "expected a tag such as" },
     { FILE:format("x", 5), 'line 9: there is no node with the id "5"' },
     { FILE:sub(1, 200), "expected </graphml>" },
     { '<graphml><node id="a"/>\n<node id="a"/></graphml>', "line 2: an earlier node is called" },
@@ -271,9 +312,14 @@ describe("GML", function()
       .. " edge [ source 1 target 1 ] ]", "New York~Zürich:5.5" },
     { 'graph [ node [ id 0 label "None" ] node [ id 1 label "None" ] edge [ source 0 target 1 ] ]',
       "n0~n1" },
+    { 'graph [ node [ id 0 label "Z&uuml;rich &euro;" ] node [ id 1 label "A&B;" ] # no ]\n'
+      .. " edge [ source +00 target 1 delayTime 90.0 latency 14.0 ] ]", "A&B;~Zürich €:14" },
+    { "Version [ edge [ source 5 target 6 ] ] graph [ edge [ source 0 target 1 ] ]", "n0~n1" },
   })
 
   refuses("graph.gml", {
+    { "graph [ edge [ source 0 target 1 ] ]\ngraph [ ]", "line 2: the file has a second graph" },
+    { "graph [ edge [ source 0 target 1 target 2 ] ]", 'the edge has a second "target"' },
     { "graph [\n node [ id 0 ]\n", "line 2: a bracket is not closed" },
     { "graph [\n edge [ source ]\n]", "line 2: expected a key and its value" },
     { "graph [\n edge [ source 0 ]\n]", 'line 2: the link has no "target"' },
@@ -288,11 +334,22 @@ describe("DOT", function()
     { 'graph { subgraph s { edge [latency=4]; a -- b } b -- c; c -- d [label="7 ms"] }',
       "a~b:4 b~c c~d:7" },
     { 'graph { 1 -- 2 [label=5]; 2 -- "a\\"x" }', 'a"x~n2 n1~n2' },
+    { 'graph { "Os\\\nlo" -- b; Oslo -- c; "Os" /* and */ + "lo" -- d }', "Oslo~b Oslo~c Oslo~d" },
+    { "graph { a [label=<x &gt; <b>y</b>>]; <b> -- c; b -- a }", "a~b b~c" },
+    { "graph { subgraph s { a; b } c -- subgraph s {} ; c -- d }", "a~c b~c c~d" },
+    { "graph { subgraph s { edge [latency=4] } subgraph s { a -- b } b -- c }", "a~b:4 b~c" },
+    { "graph { 1.0 -- 1; 1 -- 2 }", "1.0~n1 n1~n2" },
+    { "graph { 0.0 -- 1.0 }", "n0~n1" },
+    { "strict graph { a -- b [latency=5]; b -- a [latency=7]; a -- b }", "a~b:7" },
+    { 'graph { a -- b [latency=5, label="9 ms"] }', "a~b:5" },
   })
 
   refuses("graph.gv", {
     { "graph {\n us-east -- b }", "line 2: expected a name" }, { "a -- b", "line 1: expected DOT" },
     { "graph {\n a -- b\n", "line 2: expected a name" },
+    { "graph { a -- b [label=5ms] }", 'put "5ms" in quotes' },
+    { "graph { a -- b }\ngraph { c }", "line 2: the file has a second graph" },
+    { 'graph { "a b" -- "a  b" }', "only in spaces" },
   })
 end)
 

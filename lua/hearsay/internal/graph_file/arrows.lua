@@ -17,6 +17,7 @@ local LATENCY = { title = "the ends of the lines" }
 ---@field line integer
 ---@field has_colon boolean
 ---@field has_comma boolean
+---@field is_bare boolean whether the line has neither commas nor quotes
 
 local arrows = {}
 
@@ -112,6 +113,37 @@ local function check_numbers(row, has_lists, graph)
   end
 end
 
+-- Refuses two words that may be one name, as in "Boston: New York". Neither begins a line, and one
+-- only occurs with the other. That is also true of the leaves in "hub: ann bob", so the words
+-- must be capitalized, or be repeated on another line.
+---@param rows hearsay.graph_file.Listing[]
+---@param graph hearsay.graph_file.Links
+local function check_pairs(rows, graph)
+  local counts, found = {}, {}
+  local function may_be_part(word)
+    return word and word:find("^[%a\x80-\xff][%a.'\x80-\xff-]+$")
+      and not graph.by_spelling[word].is_listed
+  end
+  for _, row in ipairs(rows) do
+    for i, word in ipairs(row) do
+      counts[word] = (counts[word] or 0) + 1
+      if row.is_bare and may_be_part(word) and may_be_part(row[i + 1]) then
+        local name = word .. " " .. row[i + 1]
+        counts[name] = (counts[name] or 0) + 1
+        table.insert(found, { word, row[i + 1], name = name, line = row.line })
+      end
+    end
+  end
+  for _, pair in ipairs(found) do
+    local count = counts[pair.name]
+    local is_inseparable = count == counts[pair[1]] or count == counts[pair[2]]
+    if is_inseparable and (count > 1 or pair[1]:find("^%u%l")) then
+      refuse(pair.line, 'is "%s" one node? If so, put it in quotes. Otherwise put commas in the '
+        .. "list", pair.name)
+    end
+  end
+end
+
 -- Refuses lists of neighbours that are ambiguous beside the rest of the file.
 ---@param rows hearsay.graph_file.Listing[]
 ---@param graph hearsay.graph_file.Links
@@ -152,9 +184,11 @@ function arrows.read(text, graph)
       graph:link(chain[#chain], neighbour, number, latency, LATENCY)
     end
     rows[#rows + 1] = lists.append({ node = chain[#chain], line = number,
-      has_colon = line:find(":") ~= nil, has_comma = line:find(",") ~= nil }, neighbours)
+      has_colon = line:find(":") ~= nil, has_comma = line:find(",") ~= nil,
+      is_bare = not line:find('[,;"]') }, neighbours)
   end
   check_lists(rows, graph)
+  check_pairs(rows, graph)
 end
 
 return arrows

@@ -55,6 +55,12 @@ end
 ---@return string
 function cells.separator(line)
   local bare = line:gsub('%b""', "_"):gsub("%b{}", ""):gsub("%b()", "_"):gsub(",\t", ",")
+  -- Rocketfuel's maps have commas inside names, as in "Lyon,+France7 Graz,+Austria3 9".
+  local has_commas_in_names = bare:find("^%S*,%+%a%S* ") or bare:find("^%S+ +%S*,%+%a")
+    or bare:find("^%a%S*,%a%S* +%a%S*,%a%S* +[%d.]+$")
+  if has_commas_in_names and not bare:find("[;|\t]") then
+    return " "
+  end
   local has_decimal_commas = bare:find("%S +%S+ +%S") and not bare:gsub("%d,%d", ""):find(",")
   return bare:match("[;|\t]") or not has_decimal_commas and bare:match(",") or " "
 end

@@ -7,20 +7,7 @@ local refuse = require "hearsay.internal.graph_file.refuse"
 ---@field place hearsay.graph_file.Place
 ---@field fields table<string, string>
 
-local ENTITIES = { amp = "&", lt = "<", gt = ">", quot = '"', apos = "'" }
-
 local declared = {}
-
---- Replaces the entities of XML, which GML has too.
----@param text string
----@return string
-function declared.unescape(text)
-  return (text:gsub("&(#?%w+);", function(name)
-    local code = math.tointeger(tonumber((name:gsub("^#", "0"))))
-    local character = code and code >= 0 and code <= 0x10FFFF and utf8.char(code)
-    return character and utf8.len(character) and character or ENTITIES[name]
-  end))
-end
 
 ---@param nodes hearsay.graph_file.Item[]
 ---@return boolean

@@ -1,154 +1,218 @@
 --- Reads the DOT language of Graphviz. A label such as "5 ms", which `hearsay topology --dot`
---- writes, is a latency.
+--- writes, is a latency, unless the edge has an attribute that names one.
 
 local latencies = require "hearsay.internal.graph_file.latencies"
 local lists = require "hearsay.internal.lists"
 local refuse = require "hearsay.internal.graph_file.refuse"
-local user_text = require "hearsay.internal.user_text"
+local sorted = require "hearsay.sorted"
+local tokenize = require "hearsay.internal.graph_file.dot_tokens"
 
--- The patterns of the tokens, in the order in which they are tried.
-local TOKENS = { { "^//[^\n]*" }, { "^#[^\n]*" }, { "^/%*.-%*/" }, { "^%-[->]", "--" },
-  { "^[%a_\x80-\xff][%w_\x80-\xff]*", "id" }, { "^%-?[%d.]+", "id" }, { "^%b<>", "id" },
-  { '^"[^"]*"', "id" }, { "^[][{}=:;,]", "sign" } }
-local KEYWORDS = { "strict", "graph", "digraph", "subgraph", "node", "edge" }
+--- The graph, or a subgraph. A subgraph that is named again is the same one, with all its nodes.
+---@class hearsay.graph_file.DotScope
+---@field [integer] string the names of its nodes, and those of its subgraphs
+---@field lines table<string, integer> the line at which it first has each of them
+---@field parent? hearsay.graph_file.DotScope
+---@field subgraphs table<string, hearsay.graph_file.DotScope>
+---@field defaults table<string, string> the attributes that `edge [..]` has set in it
+
+---@class hearsay.graph_file.DotEdge
+---@field from string
+---@field to string
+---@field line integer
+---@field attributes table<string, string>
 
 ---@class hearsay.graph_file.DotParser
 ---@field graph hearsay.graph_file.Links
----@field text string
----@field line_of fun(position: integer): integer
----@field at integer the position after the current token
----@field kind string the current token's kind: "id", "end", or the keyword or sign itself
----@field word string
----@field line integer
+---@field tokens hearsay.graph_file.DotTokens
+---@field is_strict boolean whether an edge that is repeated is the same edge
+---@field is_directed boolean
+---@field edges hearsay.graph_file.DotEdge[]
+---@field by_key table<string, hearsay.graph_file.DotEdge> the edges that a later statement can name
 local Parser = {}
 Parser.__index = Parser
 
---- Moves to the next token that is not a comment.
-function Parser:advance()
-  repeat
-    local start = self.text:find("%S", self.at)
-    self.kind, self.word, self.line = "end", "", self.line_of(start or #self.text)
-    if not start then
-      return
-    end
-    local token = lists.find(TOKENS, function(one) return self.text:find(one[1], start) end)
-    local word = self.text:match(token and token[1] or ".", start)
-    self.at, self.kind = start + #word, token and token[2] or word
-    if self.kind == "sign" or lists.contains(KEYWORDS, word:lower()) then
-      self.kind = word:lower()
-    end
-    self.word = word:find('^"') and word:sub(2, -2):gsub("\1", '"'):gsub("\2", "\\") or word
-  until not token or token[2]
+---@param parent? hearsay.graph_file.DotScope
+---@return hearsay.graph_file.DotScope
+local function new_scope(parent)
+  return { lines = {}, parent = parent, subgraphs = {}, defaults = {} }
 end
 
---- Takes the current token if it has this kind, and returns its text.
----@param kind string
----@return string?
-function Parser:take(kind)
-  local word = self.kind == kind and self.word or nil
-  if word then
-    self:advance()
+---@param to table<string, string>
+---@param from table<string, string>
+---@return table<string, string> to
+local function assign(to, from)
+  for name, value in pairs(from) do
+    to[name] = value
   end
-  return word
+  return to
 end
 
----@param kind string
----@return string
-function Parser:expect(kind)
-  if self.kind ~= kind then
-    refuse(self.line, 'expected %s, got "%s". Put a name in quotes if it has more than letters and '
-      .. "digits", kind == "id" and "a name" or kind, self.word)
-  end
-  return assert(self:take(kind))
+---@param scope? hearsay.graph_file.DotScope
+---@return table<string, string> # a new table with the defaults of a scope and of those around it
+local function defaults_of(scope)
+  return scope and assign(defaults_of(scope.parent), scope.defaults) or {}
 end
 
---- Reads any lists of attributes, and returns them with the defaults.
----@param defaults table<string, string>
+--- Reads any lists of attributes.
 ---@return table<string, string>
-function Parser:attributes(defaults)
-  local found = {}
-  for name, value in pairs(defaults) do
-    found[name] = value
-  end
-  while self:take("[") do
-    while not self:take("]") do
-      local name = self:expect("id")
-      local value = self:take("=") and self:expect("id") or ""
-      local has_unit = name == "label" and select(2, latencies.number(value))
-      found[has_unit and "latency" or name] = value
-      local _ = self:take(",") or self:take(";")
+function Parser:attributes()
+  local tokens, found = self.tokens, {}
+  while tokens:take("[") do
+    while not tokens:take("]") do
+      local name = tokens:expect("id")
+      found[name] = tokens:take("=") and tokens:expect("id") or ""
+      local _ = tokens:take(",") or tokens:take(";")
     end
   end
   return found
 end
 
---- Reads a subgraph, or nodes with their ports, and returns the names. An assignment has none.
----@param defaults table<string, string>
----@return string[]
-function Parser:group(defaults)
-  if self:take("subgraph") or self.kind == "{" then
-    self:take("id")
-    return self:block(defaults)
+---@param scope? hearsay.graph_file.DotScope
+---@param name string
+---@param line integer
+function Parser:add_node(scope, name, line)
+  while scope and not scope.lines[name] do
+    scope.lines[name], scope[#scope + 1] = line, name
+    self.graph:check_count(#scope)
+    scope = scope.parent
   end
-  local names = {}
+end
+
+---@param scope hearsay.graph_file.DotScope
+---@param from string
+---@param to string
+---@param line integer
+---@param attributes table<string, string>
+function Parser:add_edge(scope, from, to, line, attributes)
+  local name, key = self.is_strict and "" or attributes.key, nil
+  if name then
+    key = table.concat((self.is_directed or from < to) and { from, to, name } or { to, from, name },
+      "\0")
+  end
+  local edge = self.by_key[key]
+  if not edge then
+    edge = { from = from, to = to, line = line, attributes = defaults_of(scope) }
+    table.insert(self.edges, edge)
+    if key then
+      self.by_key[key] = edge
+    end
+  end
+  assign(edge.attributes, attributes)
+end
+
+--- Reads a subgraph, or nodes with their ports, and returns the names. An assignment has none.
+---@param scope hearsay.graph_file.DotScope
+---@return string[]
+function Parser:group(scope)
+  local tokens, names = self.tokens, {}
+  if tokens:take("subgraph") or tokens.kind == "{" then
+    local name = tokens:take("id")
+    local inner = scope.subgraphs[name] or new_scope(scope)
+    if name then
+      scope.subgraphs[name] = inner
+    end
+    self:block(inner)
+    return inner
+  end
   repeat
-    local line, name = self.line, self:expect("id")
-    if self:take("=") then
-      self:expect("id")
+    local line, name = tokens.line, tokens:expect("id")
+    if tokens:take("=") then
+      tokens:expect("id")
     else
-      self.graph:node(name, line)
+      self:add_node(scope, name, line)
       table.insert(names, name)
     end
-    while self:take(":") do
-      self:expect("id")
+    while tokens:take(":") do
+      tokens:expect("id")
     end
-  until not self:take(",")
+  until not tokens:take(",")
   return names
 end
 
---- Reads statements in braces, and returns the nodes in them.
----@param defaults table<string, string> the attributes that `edge [..]` has set
----@return string[]
-function Parser:block(defaults)
-  local all = {}
-  self:expect("{")
-  while not self:take("}") do
-    if self:take("edge") then
-      defaults = self:attributes(defaults)
-    elseif self:take("node") or self:take("graph") then
-      self:attributes({})
-    elseif not self:take(";") then
-      local line, groups = self.line, {}
-      repeat
-        table.insert(groups, self:group(defaults))
-        lists.append(all, groups[#groups])
-      until not self:take("--")
-      local attributes = self:attributes(defaults)
-      for i = 2, #groups do
-        for _, from in ipairs(groups[i - 1]) do
-          for _, to in ipairs(groups[i]) do
-            self.graph:link_with(from, to, line, attributes)
-          end
-        end
+--- Reads a statement with nodes, subgraphs or edges.
+---@param scope hearsay.graph_file.DotScope
+function Parser:statement(scope)
+  local line, groups = self.tokens.line, {}
+  repeat
+    table.insert(groups, self:group(scope))
+  until not self.tokens:take("--")
+  local attributes = self:attributes()
+  for i = 2, #groups do
+    for _, from in ipairs(groups[i - 1]) do
+      for _, to in ipairs(groups[i]) do
+        self:add_edge(scope, from, to, line, attributes)
       end
     end
   end
-  return lists.distinct(all)
+end
+
+--- Reads statements in braces.
+---@param scope hearsay.graph_file.DotScope
+function Parser:block(scope)
+  local tokens = self.tokens
+  tokens:expect("{")
+  while not tokens:take("}") do
+    if tokens:take("edge") then
+      assign(scope.defaults, self:attributes())
+    elseif tokens:take("node") or tokens:take("graph") then
+      self:attributes()
+    elseif not tokens:take(";") then
+      self:statement(scope)
+    end
+  end
+end
+
+-- Whether two names are one number, as 1 and 1.0 are. In DOT they are two nodes.
+---@param names string[]
+---@return boolean
+local function has_equal_numbers(names)
+  local is_taken = {}
+  for _, name in ipairs(names) do
+    local number = tonumber(name)
+    if number and is_taken[number] then
+      return true
+    elseif number then
+      is_taken[number] = true
+    end
+  end
+  return false
+end
+
+---@param attributes table<string, string>
+local function take_label(attributes)
+  local has_unit = select(2, latencies.number(attributes.label or ""))
+  if has_unit and not lists.find(sorted.keys(attributes), function(name)
+    return attributes[name] ~= "" and latencies.field_of(name, "")
+  end) then
+    attributes.latency, attributes.label = attributes.label, nil
+  end
 end
 
 ---@param text string
 ---@param graph hearsay.graph_file.Links
 return function(text, graph)
-  text = text:gsub("\\.", { ['\\"'] = "\1", ["\\\\"] = "\2" }) -- so no string ends at an escape
-  local self = setmetatable({ graph = graph, text = text, line_of = user_text.line_counter(text),
-    at = 1 }, Parser)
-  self:advance()
-  self:take("strict")
-  if not (self:take("graph") or self:take("digraph")) then
-    refuse(self.line, 'expected DOT, which begins with "graph" or "digraph"')
+  local tokens, root = tokenize(text), new_scope()
+  local self = setmetatable({ graph = graph, tokens = tokens, edges = {}, by_key = {},
+    is_strict = tokens:take("strict") ~= nil }, Parser)
+  self.is_directed = tokens:take("digraph") ~= nil
+  if not (self.is_directed or tokens:take("graph")) then
+    refuse(tokens.line, 'expected DOT, which begins with "graph" or "digraph"')
   end
-  self:take("id")
-  self:block({})
-  self:take(";")
-  self:expect("end")
+  tokens:take("id")
+  self:block(root)
+  tokens:take(";")
+  if tokens.kind == "graph" or tokens.kind == "digraph" or tokens.kind == "strict" then
+    refuse(tokens.line, "the file has a second graph; save each graph in a file of its own")
+  end
+  tokens:expect("end")
+  graph.keeps_fractions = has_equal_numbers(root)
+  for i, name in ipairs(root) do
+    if graph:node(name, root.lines[name]) ~= graph.nodes[i] then
+      refuse(root.lines[name], '"%s" differs from another name only in spaces; rename one', name)
+    end
+  end
+  for _, edge in ipairs(self.edges) do
+    take_label(edge.attributes)
+    graph:link_with(edge.from, edge.to, edge.line, edge.attributes)
+  end
 end

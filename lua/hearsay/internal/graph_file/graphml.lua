@@ -1,56 +1,100 @@
---- Reads GraphML (graphml.graphdrawing.org): its nodes, its edges, and their data.
+--- Reads GraphML (graphml.graphdrawing.org): its nodes, its edges, and their data. The nodes and
+--- edges of a nested graph belong to the whole graph, and an edge at a port belongs to its node.
 
 local declared = require "hearsay.internal.graph_file.declared"
+local lists = require "hearsay.internal.lists"
+local read_xml = require "hearsay.internal.graph_file.xml"
 local refuse = require "hearsay.internal.graph_file.refuse"
-local user_text = require "hearsay.internal.user_text"
 
----@param tag string
----@return table<string, string>
-local function attributes_of(tag)
-  local found = {}
-  for name, _, value in tag:gmatch("([%w_.:-]+)%s*=%s*([\"'])(.-)%2") do
-    found[name] = declared.unescape(value)
+local RESERVED = { id = true, source = true, target = true } -- data cannot replace these
+
+local UNSUPPORTED = { hyperedge = "a hyperedge is not a link; replace it with edges",
+  locator = "a locator refers to another file; put its nodes and edges here" }
+
+---@class hearsay.graph_file.Graphml
+---@field prefix string the prefix of GraphML's own elements; those of extensions have others
+---@field names table<string, string> the name of each key's attribute, by the key's id
+---@field defaults table<string, table<string, string>> the default data of a "node" and an "edge"
+---@field items table<string, hearsay.graph_file.Item[]> the same for the nodes and edges so far
+
+---@param document hearsay.graph_file.Graphml
+---@param element hearsay.graph_file.Element
+---@return string? # the name without its prefix; nil for an element of an extension
+local function kind_of(document, element)
+  local prefix, name = element.name:match("^(.-)([^:]*)$")
+  return prefix == document.prefix and name or nil
+end
+
+---@param element hearsay.graph_file.Element
+---@return string
+local function content(element)
+  return element.text:match("^%s*(.*%S)") or ""
+end
+
+---@param document hearsay.graph_file.Graphml
+---@param key hearsay.graph_file.Element
+local function read_key(document, key)
+  local id, domain = key.attributes.id or "", key.attributes["for"] or "all"
+  local name = key.attributes["attr.name"] or id
+  local default = lists.find(key, function(child) return kind_of(document, child) == "default" end)
+  document.names[id] = name
+  for kind, defaults in pairs(document.defaults) do
+    if default and content(default) ~= "" and (domain == kind or domain == "all") then
+      defaults[name] = not RESERVED[name] and content(default) or nil
+    end
   end
-  return found
+end
+
+-- Collects the nodes and edges inside a graph, a node or an edge.
+---@param document hearsay.graph_file.Graphml
+---@param parent hearsay.graph_file.Element
+---@param fields table<string, string>? the fields that get the parent's own data
+local function collect(document, parent, fields)
+  for _, element in ipairs(parent) do
+    local kind = kind_of(document, element)
+    if UNSUPPORTED[kind] then
+      refuse(element.line, UNSUPPORTED[kind])
+    elseif kind == "graph" then
+      collect(document, element)
+    elseif document.items[kind] then
+      local own = element.attributes
+      for name, value in pairs(document.defaults[kind]) do
+        own[name] = own[name] or value
+      end
+      table.insert(document.items[kind], { place = element.line, fields = own })
+      collect(document, element, own)
+    elseif kind == "data" and fields then
+      local id = element.attributes.key or ""
+      local name = document.names[id] or id
+      if not RESERVED[name] then
+        fields[name] = content(element)
+      end
+    end
+  end
 end
 
 ---@param text string
 ---@param graph hearsay.graph_file.Links
 return function(text, graph)
-  text = text:gsub("<!%-%-.-%-%->", function(comment) return (comment:gsub("[^\n]+", "")) end)
-    :gsub("<!%[CDATA%[(.-)%]%]>", function(data)
-      return (data:gsub("[&<]", { ["&"] = "&amp;", ["<"] = "&lt;" }))
-    end)
-  local line_of, items = user_text.line_counter(text), { node = {}, edge = {} }
-  if not text:find("</graphml%s*>") then
-    refuse(line_of(#text), "expected </graphml>; save the whole graph as GraphML")
+  local roots = read_xml(text)
+  local root = roots[1]
+  local prefix = root and root.name:match("^(.-)graphml$")
+  if not prefix or roots[2] then
+    refuse((roots[2] or roots).line, "expected </graphml>; save the whole graph as GraphML")
   end
-  local names, defaults, key, open = {}, {}, {}, nil -- `open` is the current node or edge
-  for at, element, tag, content in text:gmatch("()<([%w:/]+)([^>]*)>([^<]*)") do
-    local line = line_of(at --[[@as integer]])
-    if element == "key" then
-      key = attributes_of(tag)
-      names[key.id or ""] = key["attr.name"] or key.id
-    elseif element == "default" and key["for"] ~= "node" and key["for"] ~= "graph" then
-      defaults[names[key.id] or ""] = content:match("^%s*(.*%S)")
-    elseif items[element] then
-      local fields = attributes_of(tag)
-      for name, value in pairs(element == "edge" and defaults or {}) do
-        fields[name] = fields[name] or value
-      end
-      table.insert(items[element], { place = line, fields = fields })
-      open = not tag:find("/$") and items[element][#items[element]]
-    elseif element == "data" and open then
-      local id = attributes_of(tag).key or ""
-      local name = names[id] or id
-      if name ~= "id" and name ~= "source" and name ~= "target" then
-        open.fields[name] = declared.unescape(content:match("^%s*(.*%S)") or "")
-      end
-    elseif element == "/node" or element == "/edge" then
-      open = nil
-    elseif element == "hyperedge" then
-      refuse(line, "a hyperedge is not a link; replace it with edges")
+  local document = { prefix = prefix, names = {}, defaults = { node = {}, edge = {} },
+    items = { node = {}, edge = {} } }
+  local graphs = {}
+  for _, element in ipairs(root) do
+    if kind_of(document, element) == "key" then
+      read_key(document, element)
+    elseif kind_of(document, element) == "graph" then
+      table.insert(graphs, element)
     end
   end
-  declared.build(items.node, items.edge, graph)
+  if graphs[2] then
+    refuse(graphs[2].line, "the file has a second graph; save each graph in a file of its own")
+  end
+  collect(document, root)
+  declared.build(document.items.node, document.items.edge, graph)
 end

@@ -33,6 +33,9 @@ function graph_file.parse(path, bytes, max_nodes)
   local format = FORMATS[path:lower():match("%.(%w+)$")] or "plain"
   local graph = links.new(max_nodes or math.maxinteger)
   require("hearsay.internal.graph_file." .. format)(text, graph)
+  if text:find("[&\\\x80-\xff]") then -- an escape can also stand for such a character
+    require("hearsay.internal.graph_file.look_alikes")(graph)
+  end
   failure.need(graph.has_link, "it has no links between two nodes")
   return graph
 end

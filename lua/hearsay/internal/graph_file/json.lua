@@ -49,8 +49,13 @@ local function items_of(list, kind)
       entry = entry[3]
     end
     entry = type(entry) == "table" and entry or {}
-    for key, value in pairs(type(entry.data) == "table" and entry.data or entry) do
-      fields[key] = fields[key] or text_of(value)
+    -- Cytoscape puts all fields into `data`. In networkx that is an attribute like any other.
+    local data = type(entry.data) == "table" and entry.data or nil
+    local has_own = not data or entry.id or entry.source or entry.from or fields.source
+    for _, from in ipairs({ has_own and entry or {}, data }) do
+      for key, value in pairs(from) do
+        fields[key] = fields[key] or text_of(value)
+      end
     end
     fields.source, fields.target = fields.source or fields.from, fields.target or fields.to
     items[i], fields.from, fields.to = { place = place, fields = fields }, nil, nil
@@ -88,6 +93,9 @@ return function(text, graph)
   if type(value) ~= "table" then
     refuse(user_text.line_counter(text)((tonumber((why or ""):match("byte (%d+)")) or 0) + 1),
       "expected a graph in JSON: %s", why or "an object or a list")
+  end
+  if value.regions and (value.round_trip or value.latency) then
+    refuse(1, "it describes regions, and no links between nodes; give it as --network")
   end
   for _, key in ipairs({ "body", "topology", "graph", "elements" }) do
     if type(value[key]) == "table" and not json.is_array(value[key]) and not value.nodes then

@@ -30,10 +30,11 @@ end
 ---@field title string such as "the third column"
 ---@field unit? number the milliseconds in the field's unit; 1 by default
 ---@field is_round_trip? boolean
----@field rank? integer of several fields with latencies, the one with the lowest rank is used
+---@field rank? number of several fields with latencies, the one with the lowest rank is used
 
 ---@class hearsay.graph_file.Latencies
 ---@field edges sim.graph.Edge[] the links that have a latency
+---@field loops any[][] the arguments of `add` for each link from a node to itself
 ---@field ignored table<string, true> the names of the other fields
 ---@field field? hearsay.graph_file.Field
 ---@field gap? hearsay.graph_file.Place the first link without a latency
@@ -44,7 +45,7 @@ Latencies.__index = Latencies
 
 ---@return hearsay.graph_file.Latencies
 function Latencies.new()
-  return setmetatable({ edges = {}, ignored = {} }, Latencies)
+  return setmetatable({ edges = {}, loops = {}, ignored = {} }, Latencies)
 end
 
 --- Interprets a name such as "latencyMs" or "avg RTT (s)". Returns nil if it names no latency.
@@ -63,6 +64,7 @@ function Latencies.field_of(name, title)
   end
   local rank = has.round_trip and 4 or has.one_way and 2 or unit and not has.other and 6
   rank = rank and has.other and rank + 3 or rank -- so that "latency" comes before "max latency"
+  rank = rank and words:find("latenc") and rank - 0.5 or rank -- and also before "delay"
   return rank and not has.spread and { title = title, unit = unit, is_round_trip = has.round_trip,
     rank = has.typical and rank - 1 or rank } or nil
 end
@@ -124,6 +126,17 @@ function Latencies:add(from, to, place, text, field)
     refuse(self.dotted, "a latency could have thousands or decimals; write 1200 or 1.2")
   end
   self.field, self.edges[#self.edges + 1] = field, { from = from, to = to, latency = ms }
+end
+
+--- Returns the latencies from a node to itself, such as the diagonal of a matrix. They mean nothing
+--- in a graph, so only a network reads and checks them.
+---@return sim.graph.Edge[]
+function Latencies:of_loops()
+  local own = Latencies.new()
+  for _, loop in ipairs(self.loops) do
+    own:add(table.unpack(loop, 1, 5))
+  end
+  return own.edges
 end
 
 --- Whether the links have weights, but no latencies. networkx and Gephi store any number under that

@@ -20,6 +20,7 @@ local sorted = require "hearsay.sorted"
 ---@field latencies hearsay.graph_file.Latencies
 ---@field form? string a note for the user on how the file was read
 ---@field has_link? boolean
+---@field keeps_fractions? boolean whether the name 1.0 stays as it is; by default it means 1
 ---@field max_nodes integer
 local Links = {}
 Links.__index = Links
@@ -52,7 +53,8 @@ function Links:node(written, place)
   local signs = written:gsub("[^,/]+", "")
   if name == "" or name:find("%c") then
     refuse(place, 'expected the name of a node, got "%s"', written)
-  elseif name:find("^%d+%.0+$") or name:find("^%d[%d.]*[eE]%+%d+$") then -- as numpy writes it
+  elseif not self.keeps_fractions
+    and (name:find("^%d+%.0+$") or name:find("^%d[%d.]*[eE]%+%d+$")) then -- as numpy writes it
     name = tostring(math.tointeger(tonumber(name)) or name)
   end
   local id = name:find("^%d+$") and "n" .. name or name
@@ -83,6 +85,8 @@ function Links:link(from, to, place, latency, field)
   if a ~= b then
     a.linked[b], b.linked[a], self.has_link = true, true, true
     self.latencies:add(a.id, b.id, place, latency, field)
+  else
+    table.insert(self.latencies.loops, { a.id, a.id, place, latency, field })
   end
 end
 

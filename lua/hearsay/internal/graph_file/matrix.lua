@@ -1,5 +1,5 @@
 --- Reads a matrix, with or without the names of its nodes. A matrix of zeros and ones only says
---- which nodes are linked. In any other matrix, the cells are latencies. The diagonal is ignored.
+--- which nodes are linked. In any other matrix, the cells are latencies. The diagonal is no link.
 ---
 ---     0 1 1          rtt,a,b,c
 ---     1 0 0          a,0,5,9
