@@ -19,6 +19,7 @@
 #include "node/tasks/timer.h"
 #include "script/require.h"
 #include "script/shared.h"
+#include "script/state_data.h"
 #include "script/watchdog.h"
 #include "wire/envelope.h"
 
@@ -98,6 +99,19 @@ static int copy_shared(lua_State *L)
 {
   const struct slice left_out = lua_isnoneornil(L, 2) ? SLICE("") : bind_check_slice(L, 2);
   return shared_push_copy(L, 1, left_out);
+}
+
+/* find_region(id): the region of a node as JSON, if the simulator shares the regions. */
+static int find_region(lua_State *L)
+{
+  const struct json_index *regions = state_data(L)->regions;
+  if (regions == nullptr || regions->count == 0)
+    return 0;
+  const struct json_item *item = json_index_find(regions, bind_check_slice(L, 1));
+  if (item == nullptr)
+    return 0;
+  lua_pushlstring(L, item->text.data, item->text.length);
+  return 1;
 }
 
 /* has_opened_log(): whether the script has called log.open. */
@@ -246,6 +260,7 @@ int bind_host(lua_State *L)
                                        {"envelope_id", envelope_id},
                                        {"every_from", every_from},
                                        {"find_logs", find_logs},
+                                       {"find_region", find_region},
                                        {"find_shared", find_shared},
                                        {"hand_over", hand_over},
                                        {"hand_to_all", hand_to_all},

@@ -159,6 +159,7 @@ lua_State *state_new(const struct state_options *options, struct error *e)
   d->modules = options->modules;
   d->coverage = options->coverage;
   d->shared = options->shared;
+  d->regions = options->regions;
   d->is_sandboxed = options->is_sandboxed;
   d->most_text_bytes = limits == nullptr ? SIZE_MAX : 2 * (size_t)limits->line_bytes;
   (void)snprintf(d->memory_error, sizeof d->memory_error,

@@ -19,8 +19,9 @@ struct state_options {
   struct arena_space *space;   /* must outlive the state; NULL: it has its own */
   struct chunk **chunks; /* a cache for its sandbox, or for its worlds; NULL: none is shared */
   struct shared *shared; /* of a node in a large cluster, see shared.h; else NULL */
-  struct state_modules *modules; /* for its sandbox; NULL: it loads no installed ones */
-  struct tally *coverage;        /* counts its lines while the watchdog counts; or NULL */
+  const struct json_index *regions; /* the region of each simulated node, by id; or NULL */
+  struct state_modules *modules;    /* for its sandbox; NULL: it loads no installed ones */
+  struct tally *coverage;           /* counts its lines while the watchdog counts; or NULL */
 };
 
 /* Makes a state with all libraries. Returns NULL with `e` filled on failure. */

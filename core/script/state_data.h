@@ -51,6 +51,7 @@ struct state_data {
   struct state_modules *modules;          /* see state.h */
   struct chunk **chunks, *own_chunks;     /* see state.h */
   struct shared *shared;                  /* see state.h */
+  const struct json_index *regions;       /* see state.h */
   struct bytes scratch;                   /* see value_scratch */
   struct bytes text;                      /* for JSON text that becomes a Lua string at once */
   struct tally *coverage;                 /* counts the lines that it runs; or NULL */

@@ -59,6 +59,7 @@ void world_free(struct world *w)
   }
   arena_space_free(&w->space);
   shared_free(&w->shared);
+  json_index_free(&w->regions);
   chunks_free(w->chunks);
   tally_free(&w->profile);
   bytes_free(&w->steps.text);

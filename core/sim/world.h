@@ -50,9 +50,10 @@ struct world {
   struct schedule schedule;
   struct network network;
   struct world_options options;
-  struct chunk *chunks;     /* the Lua files that its nodes have required */
-  struct shared shared;     /* between its nodes, if the network is large */
-  struct arena_space space; /* the memory of its nodes' Lua states */
+  struct chunk *chunks;      /* the Lua files that its nodes have required */
+  struct shared shared;      /* between its nodes, if the network is large */
+  struct json_index regions; /* the region of each node, by id, for its scripts */
+  struct arena_space space;  /* the memory of its nodes' Lua states */
   struct state_modules modules;
   struct tally profile; /* see sim/recorder/profile.h */
   int is_profiled;

@@ -30,7 +30,7 @@ local fidelity = require "sim.diagnosis.fidelity"
 local footprint = require "sim.program.footprint"
 local format = require "sim.base.format"
 local free_memory = require "sim.base.free_memory"
-local graph = require "sim.graph"
+local graph_ids = require "sim.options.node_ids"
 local graphs = require "hearsay.internal.graph"
 local json = require "hearsay.json"
 local inputs = require "hearsay.inputs"
@@ -38,10 +38,12 @@ local kinds = require "sim.base.kinds"
 local lists = require "hearsay.internal.lists"
 local own_services = require "sim.services.declared"
 local parameters = require "hearsay.internal.parameters"
+local plans = require "sim.network.plan"
 local probe = require "sim.program.probe"
 local program = require "cli.program"
 local scope = require "hearsay.scope"
 local script_files = require "hearsay.internal.script_files"
+local script_graph = require "sim.program.script_graph"
 local sorted = require "hearsay.sorted"
 local spec_failures = require "sim.diagnosis.spec_failures"
 local worlds = require "hearsay.world"
@@ -137,15 +139,19 @@ local function why_too_large(command, options)
   return why and "testing.start: " .. why
 end
 
-local function new_cluster(command, options)
+local function blame(option, why)
+  return ("testing.start: %s: %s"):format(option, why)
+end
+
+local function new_cluster(command, options, plan)
   local incidents = {} -- the first of each kind
   local cluster, message = clusters.new({
     command = command,
-    nodes = options.nodes, seed = options.seed or 1,
+    nodes = options.nodes, seed = options.seed or 1, regions = plan:regions(),
     latency = options.latency,
     latency_dist = options.latency_dist,
     -- Requests overtake messages under way, so that they are answered at the same instant.
-    head_of_line = options.head_of_line or false,
+    head_of_line = options.head_of_line and not plan.has_uneven_links or false,
     sync_time = options.sync_time,
     batch_time = options.batch_time,
     max_line = options.max_line,
@@ -156,14 +162,29 @@ local function new_cluster(command, options)
     end,
   })
   if cluster then
-    cluster.first_incidents = incidents
+    cluster.first_incidents, cluster.plan = incidents, plan
+    plan:apply(cluster.world)
   end
   return cluster, not cluster and why_c_module(command) or message
 end
 
+-- Decides the nodes and their network as a run does, and makes the cluster. Raises a failure if it
+-- cannot.
+local function plan_cluster(command, options)
+  local script = script_graph(command, { has_disk = options.disk })
+  local nodes = options.nodes or graph_ids.of_graphs(options.topology or nil, script) or { "n0" }
+  options = setmetatable({ nodes = nodes }, { __index = options })
+  local why = why_too_large(command, options)
+  failure.need(not why, why)
+  local plan = plans.new({ nodes = nodes, seed = options.seed or 1,
+    latency = tonumber(options.latency) or 0, topology = options.topology or nil,
+    network = options.network or nil, script_file = script and script.file, blame = blame })
+  return failure.need(new_cluster(command, options, plan))
+end
+
 local OPTIONS = { nodes = true, args = true, seed = true, latency = true, latency_dist = true,
   head_of_line = true, sync_time = true, batch_time = true, init = true, strict = true,
-  topology = true, max_line = true, disk = true, services = true }
+  topology = true, network = true, max_line = true, disk = true, services = true }
 
 local function check_options(where, options)
   expect.that(where, type(options) == "table", "options with names", options)
@@ -175,6 +196,9 @@ local function check_options(where, options)
   end
   expect.that(where, not options.strict or options.strict == true,
     "true or false for strict", options.strict)
+  local network = options.network
+  expect.that(where, not network or type(network) == "string" or type(network) == "table",
+    "a name, a file or a table as network", network)
   local services = options.services
   local has_none = not services or type(services) == "table" and next(services) == nil
   expect.that(where, has_none or own_services.find(services)[1],
@@ -203,10 +227,7 @@ function testing.load(script, options, ...)
     inputs.note(found) -- for `watch`; the nodes record only the files that a script loads
   end
   local command = lists.append({ found }, words_of(options.args))
-  local message, cluster = why_too_large(command, options), nil
-  if not message then
-    cluster, message = new_cluster(command, options)
-  end
+  local cluster, message = failure.catch(plan_cluster, command, options)
   if path ~= script then
     os.remove(path)
   end
@@ -218,15 +239,13 @@ local function fail(text)
 end
 
 -- Sends each node a topology message, now and after each restart.
-local function send_topology(cluster, options)
-  local built, why = failure.catch(graphs.resolve, options.topology, cluster.nodes,
-    graph.host(options.seed))
-  why = why or graph.why_apart(built.neighbours, cluster.nodes)
+local function send_topology(cluster)
+  local neighbours, why = failure.catch(cluster.plan.neighbours, cluster.plan)
   if why then
-    error("testing.start: topology: " .. why, 3)
+    error(why, 3)
   end
   function cluster.setup()
-    return { type = "topology", topology = built.neighbours }
+    return { type = "topology", topology = neighbours }
   end
   cluster.repeats_setup = true
   assert(cluster:ask_all(cluster.setup, 5, {}))
@@ -250,12 +269,15 @@ end
 -- @tparam string script its source, or its path
 -- @tparam[opt] table options
 -- @tparam[opt=1] integer|{string,...} options.nodes a list of ids, or how many; at most 100,000,
---   and they must fit in memory
+--   and they must fit in memory. If a graph's file or table names nodes, those are the default
 -- @tparam[opt] table options.args the script's arguments: a list of words, or parameters by name
 -- @tparam[opt] string|table|function options.topology a graph for a topology message to each node,
 --   as --topology sends it. A script that chooses its own graph needs none
+-- @tparam[opt] string|table options.network regions, latencies and bandwidths: as --network, or the
+--   table that its Lua file would return
 -- @tparam[opt=1] integer options.seed the same one gives the same run
--- @tparam[opt=0] number options.latency mean, in milliseconds; 0 counts as 0.2
+-- @tparam[opt=0] number options.latency mean, in milliseconds; 0 counts as 0.2. The latencies of
+--   a network or of a graph file take precedence
 -- @tparam[opt="constant"] string options.latency_dist `constant`, `uniform` or `exponential`
 -- @tparam[opt=false] boolean options.head_of_line whether a request waits behind the messages that
 --   are under way, as under Maelstrom
@@ -287,7 +309,7 @@ function testing.start(script, options, ...)
     error(("testing.start: expected 1 to %s nodes, got %s"):format(format.whole(kinds.MAX_NODES),
       count), 2)
   end
-  local ids = type(nodes) == "table" and nodes or testing.ids(nodes)
+  local ids = options.nodes and (type(nodes) == "table" and nodes or testing.ids(nodes))
   local cluster, why = testing.load(script, setmetatable({ nodes = ids }, { __index = options }))
   if not cluster then
     error(why, 2)
@@ -295,8 +317,8 @@ function testing.start(script, options, ...)
   own_services.add_all(cluster, own_services.find(options.services))
   own_services.start_clock(cluster)
   local self = setmetatable({
-    cluster = cluster, world = cluster.world, ids = ids, start_us = cluster.world:now_us(),
-    services = cluster.services,
+    cluster = cluster, world = cluster.world, ids = cluster.nodes,
+    start_us = cluster.world:now_us(), services = cluster.services,
     askers = {}, -- node id to the client that asks it
     holds = {}, -- by number, the messages that each waits for, in words
     warnings = {}, -- those that were printed
@@ -312,7 +334,7 @@ function testing.start(script, options, ...)
     assert(cluster:init())
   end
   if options.topology then
-    send_topology(cluster, options)
+    send_topology(cluster)
     self.has_sent_topology = true
   end
   for _, incident in ipairs(fidelity.find(cluster)) do

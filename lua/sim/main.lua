@@ -102,7 +102,7 @@ local function run(guard, parsed, name, ...)
         require("sim.ci").write_unfinished(line, name)
       end
     end)
-    check_topology(read_line, { name, table.unpack(args) })
+    check_topology(read_line)
     return read_line
   end
   local opts

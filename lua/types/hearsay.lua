@@ -59,6 +59,14 @@ function node.on_init(fn) end
 ---@return boolean
 function node.all_started() end
 
+---The region of a node: from `--network` in the simulator, and from `--region` on real nodes. Call
+---it after `init`.
+---
+---    node.on_init(function() node.log("n0 is in %s", node.region("n0")) end)
+---@param id? string default: this node
+---@return string? # nil if the nodes have no regions, as under Maelstrom, or if it is a client
+function node.region(id) end
+
 ---Sends a request and waits for its reply.
 ---
 ---Raises in the main part of a script and in its own coroutines, which cannot wait; and when

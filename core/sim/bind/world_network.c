@@ -105,6 +105,17 @@ static int share(lua_State *L)
   return 1;
 }
 
+/*** Stores one copy of the nodes' regions, in which all scripts of the world look them up.
+ * @tparam string text a JSON object from each node's id to its region
+ * @treturn boolean false if it cannot be shared, as when an id needs an escape in JSON */
+static int share_regions(lua_State *L)
+{
+  struct json_index *index = &world_check(L)->world->regions;
+  const struct slice text = bind_check_slice(L, 2);
+  lua_pushboolean(L, index->items == nullptr && json_index_take(index, text) == 0);
+  return 1;
+}
+
 /* Checks that the Lua list at index `argument` has only known node ids, and raises an error
  * otherwise. Unless `w` is NULL, it also marks those nodes as senders or receivers of that wall,
  * according to `role`. */
@@ -198,6 +209,7 @@ const luaL_Reg world_network_methods[] = {{"link_latency", link_latency},
                                           {"regions", regions},
                                           {"remove_wall", remove_wall},
                                           {"share", share},
+                                          {"share_regions", share_regions},
                                           {"uplink", uplink},
                                           {"wall", wall},
                                           {"weaken", weaken},

@@ -97,6 +97,18 @@ function cluster.place_of(id)
   return places[id]
 end
 
+--- Returns the region of a node, or nil. The simulator keeps one copy of the regions for all its
+--- scripts, and other hosts send them in init.
+---@param id string
+---@return string?
+function cluster.region_of(id)
+  if cluster.regions then
+    return cluster.regions[id]
+  end
+  local text = host.find_region(id)
+  return text and json.decode(text) or nil
+end
+
 --- Notes that all nodes have started. A message after init shows that, and so does data on the
 --- node's disk, since the cluster has then run before.
 function cluster.note_all_started()

@@ -70,7 +70,7 @@ function arguments.read(args, name, on_parsed)
   end
   local opts, why = parser.parse(args, command, commands)
   opts = failure.need(opts, why, failure.BAD_OPTIONS)
-  opts.recorded = recorded
+  opts.recorded, opts.words = recorded, words
   if on_parsed then
     on_parsed(opts)
   end

@@ -1,5 +1,5 @@
 --- Refuses --topology if the script's own parameter leaves it without any effect, and prints the
---- command that sets that parameter.
+--- command that sets that parameter. sim.run.topology_argument checks the opposite mistake.
 
 local declared = require "sim.graph.declared"
 local description = require "sim.options.description"
@@ -8,6 +8,7 @@ local failure = require "sim.base.failure"
 local idle_topology = require "sim.options.idle_topology"
 local lists = require "sim.base.lists"
 local program = require "cli.program"
+local scripts = require "sim.options.scripts"
 
 local MAX_NODES = 25 -- in the cluster that shows what the script does with a topology message
 
@@ -16,7 +17,7 @@ local MAX_NODES = 25 -- in the cluster that shows what the script does with a to
 ---@param run sim.Description
 ---@return boolean
 local function keeps_graph(run)
-  local words = description.command(run)
+  local words = assert(scripts.words(run))
   local has_started, nodes = pcall(require("hearsay.testing").start, words[1], {
     nodes = { table.unpack(run.nodes, 1, math.min(#run.nodes, MAX_NODES)) },
     args = { table.unpack(words, 2) }, topology = run.topology, strict = false })
@@ -50,14 +51,14 @@ end
 --- that repeat an earlier run are exempt: a search chooses --topology for every program, and prints
 --- its commands with --strict.
 ---@param opts sim.CommandLine
----@param words string[] the command's name and its arguments
-return function(opts, words)
-  if not opts.run or opts.help or opts.merge then
+return function(opts)
+  if not opts.run or opts.help or opts.merge or opts.recorded or opts.run.strict then
     return
+  elseif not opts.several and (opts.parameter_count or opts.run.program.words[2]) then
+    require("sim.run.topology_argument")(opts.run, opts) -- `compare` checks each of its programs
   end
   local several = opts.several or { bin = {}, topology = { opts.run.topology } }
-  if opts.recorded or opts.run.strict or several.bin[2]
-    or not lists.contains(opts.typed, "topology") then
+  if several.bin[2] or not lists.contains(opts.typed, "topology") then
     return
   end
   for _, name in ipairs(several.topology) do
@@ -67,7 +68,7 @@ return function(opts, words)
       local parameter = "topology=" .. table.concat(several.topology, ",")
       failure.raise(("--topology has no effect, since the script chooses its own graph, %s.\n"
         .. "Set its parameter instead:\n  %s %s"):format(own, program.sim,
-        escape.command(with_parameter(words, parameter))), failure.BAD_OPTIONS)
+        escape.command(with_parameter(opts.words, parameter))), failure.BAD_OPTIONS)
     end
   end
 end

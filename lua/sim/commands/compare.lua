@@ -8,7 +8,9 @@ local clone = require "sim.program.clone"
 local csv = require "sim.compare.csv"
 local failure = require "sim.base.failure"
 local figures = require "sim.compare.figures"
+local folders = require "sim.store.folder"
 local format = require "sim.base.format"
+local goals = require "sim.compare.goals"
 local kinds = require "sim.base.kinds"
 local labels = require "sim.compare.labels"
 local limits = require "sim.compare.limits"
@@ -16,9 +18,7 @@ local lists = require "sim.base.lists"
 local marks = require "sim.verdict.marks"
 local output = require "sim.compare.output"
 local page = require "sim.compare.page"
-local parts = require "sim.store.parts"
 local plan = require "sim.compare.plan"
-local results = require "sim.run.results"
 local rows_of = require "sim.compare.rows"
 local runs = require "sim.compare.runs"
 local screen = require "sim.compare.comparison_screen"
@@ -26,6 +26,7 @@ local shared_facts = require "sim.compare.shared_facts"
 local sources = require "sim.nemesis.sources"
 local standings = require "sim.compare.standings"
 local statistics = require "sim.compare.statistics"
+local sweep = require "sim.compare.sweep"
 local system = require "sim.base.system"
 local terminal = require "cli.terminal"
 
@@ -39,18 +40,14 @@ local terminal = require "cli.terminal"
 ---@field title sim.Title
 ---@field header sim.compare.Header what all rows share
 ---@field has_unknown_figure boolean? true if --cost or --limits names a figure that no run has
----@field had_limits boolean? true if the files of --merge come from a comparison with limits
----@field runs table<sim.compare.Row, sim.Description>? each row's run under faults. After --merge,
----   this field and the following fields are nil
----@field seeds integer?
----@field args string[]? the script's arguments that are the same in all rows
----@field sweeps_topology boolean? true if the user has given several values of --topology
+
+local STORED_GROUP, STORED_FILE = "comparisons", "comparison.json"
 
 local compare = {
   summary = "compare scripts, topologies and parameters, also under faults",
   usage = { "SCRIPT SCRIPT .. [OPTIONS]", "SCRIPT NAME=LOW..HIGH NAME=A,B,C .. [OPTIONS]",
     '--bin "SCRIPT ARGUMENTS" --bin .. [OPTIONS]',
-    "--merge FILE .. [--csv | --json]" },
+    "--merge FILE .. [--csv | --json] [--page FILE]" },
   about = {
     "Prints one table, with a line for each choice: each script, each value of a parameter, and "
       .. "each --topology. Give a parameter a range or a list to try its values. You can repeat "
@@ -60,6 +57,8 @@ local compare = {
       .. "several conditions, and each has its own winner. A fault that you name, as with --faults "
       .. "or --nemesis, is a condition too. If you name none, each row is also checked under "
       .. "partitions.",
+    "Each comparison is kept in store/comparisons. --merge shows it again without any run, also "
+      .. "as CSV, as a page, or with another cost and other limits.",
   },
   examples = {
     { "two scripts, two topologies", "compare challenges/broadcast_3b.lua "
@@ -73,9 +72,11 @@ local compare = {
       .. "--seeds 100" },
     { "the effect of message loss, with error bars", "compare challenges/broadcast_3c.lua "
       .. "--loss 0,5,20% --latency 50 --seeds 10 --page loss.html" },
+    { "a page of the last comparison", "compare --merge store/comparisons/latest --page a.html" },
   },
   takes_run = true, takes_several = true, swept = { "mix", table.unpack(plan.SWEPT) },
   first_value = plan.first_value, first_arguments = plan.first_arguments, adds_faults = true,
+  first_program = plan.first_program, graphs_in = sweep.graphs,
   options = {
     { name = "seeds", takes = "N", parse = kinds.integer(1, 1000000), default = 3,
       is_neutral = true, help = "Number of seeds for each run, from --seed up. Without this "
@@ -103,7 +104,10 @@ local compare = {
     { name = "page", takes = "FILE", shown = "none", is_neutral = true,
       help = "Also write an HTML page that charts the results: each measurement against the "
         .. "parameter that you vary, and messages against latency" },
-    { name = "merge", is_neutral = true, help = "Combine the --json files of several machines" },
+    { name = "merge", is_neutral = true,
+      help = "Show a stored comparison again, or combine the --json files of several machines" },
+    { name = "store", takes = "DIR", default = "store", is_neutral = true,
+      help = "Folder in which the comparison is kept" },
   },
   status = "0 all rows are valid (or, with limits, each condition has a choice that meets them), "
     .. "1 otherwise, 2 interrupted or no verdict, 254 bad options, 255 could not run",
@@ -113,16 +117,12 @@ local compare = {
 compare.presets = challenges.presets_of
 
 -- The options that --merge uses; faults and --payload decide how rows are ranked. It has notes of
--- its own about a program, and about --page.
+-- its own about a program.
 local FOR_MERGE = { "merge", "challenge", "limits", "cost", "csv", "verbose", "wide", "json",
   "color", "payload", "bin", "page", table.unpack(sources.options) }
 
 local function has_range(opts)
-  local texts = lists.append({}, opts.args)
-  for _, name in ipairs(compare.swept) do
-    lists.append(texts, opts.several[name])
-  end
-  return lists.find(texts, function(text) return text:find("..", 1, true) end)
+  return lists.find(opts.words, function(word) return word:find("%.%.[%d+-]") end)
 end
 
 function compare.why_unused(opts, name)
@@ -135,47 +135,16 @@ function compare.why_unused(opts, name)
   end
 end
 
--- What a row should meet, see sim.compare.limits. --limits replaces those of a challenge. The
--- default cost is chosen later, since it depends on the figures that the runs have.
-local function goal_of(opts)
-  local of_task = opts.challenge and challenges.tasks[opts.challenge].limits or {}
-  local bounds = lists.append({}, opts.bounds or {})
-  for _, pair in ipairs({ { "messages", of_task.servers }, { "median", of_task.median },
-    { "max", of_task.most } }) do
-    local is_given = lists.find(bounds, function(bound) return bound.name == pair[1] end)
-    if pair[2] and not is_given then
-      table.insert(bounds, { name = pair[1], figure = figures.named(pair[1]), number = pair[2],
-        is_open = true })
-    end
-  end
-  local cost = opts.cost or opts.run.payload and "bytes"
-  return { bounds = bounds, needs_faults = sources.is_given(opts.run),
-    challenge = not opts.bounds and opts.challenge or nil,
-    names_faults = sources.is_named(opts.typed),
-    cost = cost and figures.named(cost) or nil }
-end
-
--- The runs under faults count if the user or the challenge has asked for faults. They are a
--- condition only if the user has named the faults, since a script cannot pass half of a challenge.
-local function weigh_faults(goal, opts, rows)
-  local name = opts.challenge
-  for _, row in ipairs(opts.merge and rows or {}) do
-    goal.needs_faults = goal.needs_faults or parts.has_faults(row)
-    goal.names_faults = goal.names_faults or row.header.faults ~= nil
-    name = name or parts.challenge(row)
-  end
-  local task = challenges.tasks[name]
-  goal.has_challenge = task ~= nil
-  if task and task.also then
-    goal.needs_faults = true
-  end
-end
-
-local function merge(opts, goal)
-  local rows, had_limits = output.merge(opts)
+-- Reads the files of --merge. A stored comparison may be named by its folder.
+local function merge(opts)
+  opts.args = lists.map(opts.args, function(path)
+    return system.is_file(path .. "/" .. STORED_FILE) and path .. "/" .. STORED_FILE or path
+  end)
+  local rows, list = output.merge(opts)
+  local goal = goals.of_files(opts, list)
   local names = statistics.measure_names(statistics.of_rows(rows))
-  limits.prefer_metrics(goal, opts.cost, function(name) return lists.contains(names, name) end)
-  return { rows = rows, goal = goal, had_limits = had_limits }
+  limits.prefer_metrics(goal, function(name) return lists.contains(names, name) end)
+  return { rows = rows, goal = goal }
 end
 
 -- Says if --cost or --limits names a measure that no run has. An event that never happened has a
@@ -216,33 +185,38 @@ local function judge(result)
   end
 end
 
-function compare.main(opts)
-  if opts.merge and opts.page then
-    return nil, "--page cannot be combined with --merge", failure.BAD_OPTIONS
+-- Stores a comparison. A failure is only a warning, since the result is still of use.
+local function keep(result, opts)
+  local _, why = failure.catch(folders.keep, opts.store, STORED_GROUP, STORED_FILE,
+    output.text(result))
+  if why then
+    runs.say("warning: " .. why)
   end
-  local goal, style = goal_of(opts), terminal.style(opts)
-  local result = opts.merge and merge(opts, goal) or runs.compare(opts, goal)
+end
+
+function compare.main(opts)
+  local result = opts.merge and merge(opts) or runs.compare(opts, goals.of_line(opts))
+  local goal = result.goal
   goal.cost = goal.cost or limits.message_figure(result.rows, goal)
-  weigh_faults(goal, opts, result.rows)
   local unknown = why_unknown(result.rows, goal)
   result.has_unknown_figure = unknown ~= nil
-  goal.picks_winner = (opts.challenge or opts.bounds) ~= nil
   judge(result)
+  if not opts.merge then
+    keep(result, opts)
+  end
   local is_verbose = opts.verbose or opts.wide
   if opts.json then
-    io.stdout:write(results.encode(lists.map(result.rows, function(row)
-      return output.encode(row, goal)
-    end)), "\n")
+    io.stdout:write(output.text(result))
   elseif opts.csv then
     io.stdout:write(csv.text(result, is_verbose))
   else
-    io.stdout:write(screen.text(result, style, is_verbose))
+    io.stdout:write(screen.text(result, terminal.style(opts), is_verbose))
   end
   if opts.json or opts.csv then
     clone.print_note()
   end
   if opts.page then
-    failure.need(system.write(opts.page, page.render(result, opts.several.bin)))
+    failure.need(system.write(opts.page, page.render(result)))
   end
   if unknown then -- after the output, since the runs may have taken long
     return nil, unknown, failure.BAD_OPTIONS

@@ -2,17 +2,18 @@
 
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
-local graph = require "sim.graph"
 local interrupts = require "sim.base.interrupts"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local node_ids = require "sim.options.node_ids"
 local option_table = require "sim.options.table"
+local probe = require "sim.program.probe"
 local program = require "cli.program"
 local prompts = require "sim.console.prompt"
+local script_graph = require "sim.program.script_graph"
 local sessions = require "sim.console.session"
 local terminal = require "cli.terminal"
-local testing = require "hearsay.testing"
+local worlds = require "hearsay.world"
 
 local DEFAULT_NODES, HAD_ERROR = 5, 1
 
@@ -61,11 +62,12 @@ local console = {
   operand = { name = "SCRIPT" },
   takes_words = true,
   options = {
-    option_of_run("node-count", { shown = tostring(DEFAULT_NODES) }),
+    option_of_run("node-count", { shown = DEFAULT_NODES .. ", or those of a graph file" }),
     option_of_run("nodes", { default = false, shown = "n0, n1, .." }),
     option_of_run("topology", { default = false, shown = "grid, if the script handles topology" }),
     option_of_run("latency"),
     option_of_run("latency-dist"),
+    option_of_run("network"),
     option_of_run("sync-time"),
     option_of_run("seed"),
     option_of_run("color"),
@@ -73,6 +75,19 @@ local console = {
   status = "0 at the end of the input, 1 a step from a pipe raised an error, 2 interrupted, "
     .. "254 bad options, 255 the script does not load",
 }
+
+-- Returns the script and its arguments.
+---@param opts sim.CommandLine
+---@return string[]
+local function script_words(opts)
+  local script = failure.need(opts.operand,
+    ("expected a script, as in %s console challenges/echo_1.lua"):format(program.sim),
+    failure.BAD_OPTIONS)
+  failure.need(script:find("^[^\n]+%.lua$"),
+    ("%s is not a Lua script; the console runs only Lua scripts"):format(script),
+    failure.BAD_OPTIONS)
+  return { worlds.find_script(script) or script, table.unpack(opts.args) }
+end
 
 -- Builds the options for testing.start from the command line.
 ---@param opts sim.CommandLine
@@ -84,30 +99,15 @@ local function start_options(opts, types)
   local options = {
     args = opts.args[1] and opts.args,
     nodes = opts.nodes or opts.node_count
-      or opts.topology and graph.is_edge_list(opts.topology) and node_ids.of_file(opts.topology)
+      or node_ids.of_graphs(opts.topology or nil, script_graph(script_words(opts), {}))
       or DEFAULT_NODES,
     topology = opts.topology or lists.contains(types, "topology") and "grid" or nil,
   }
-  for _, name in ipairs({ "latency", "latency-dist", "sync-time", "seed" }) do
+  for _, name in ipairs({ "latency", "latency-dist", "network", "sync-time", "seed" }) do
     local key = option_table.key({ name = name })
     options[key] = opts.given[name] and opts[key]
   end
   return options
-end
-
--- The types of messages that a script handles. Raises a failure if it does not load.
----@param opts sim.CommandLine
----@return string[]
-local function types_of(opts)
-  local script = failure.need(opts.operand,
-    ("expected a script, as in %s console challenges/echo_1.lua"):format(program.sim),
-    failure.BAD_OPTIONS)
-  failure.need(script:find("^[^\n]+%.lua$"),
-    ("%s is not a Lua script; the console runs only Lua scripts"):format(script),
-    failure.BAD_OPTIONS)
-  local cluster = failure.need(testing.load(script, { nodes = { "n0" }, args = opts.args }))
-  local world <close> = cluster.world
-  return world:types("n0")
 end
 
 ---@param session sim.console.Session
@@ -131,7 +131,7 @@ end
 ---@param opts sim.CommandLine
 ---@return integer status
 function console.main(opts)
-  local types = types_of(opts)
+  local types = (probe(script_words(opts)) or {}).types or {} -- the session reports a load error
   local ok, session = pcall(sessions.new, opts.operand, start_options(opts, types),
     terminal.style(opts))
   if not ok then

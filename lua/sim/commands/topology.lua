@@ -9,6 +9,7 @@ local figures = require "sim.graph.figures"
 local footprint = require "sim.program.footprint"
 local format = require "sim.base.format"
 local graph = require "sim.graph"
+local graphs = require "hearsay.internal.graph"
 local interrupts = require "sim.base.interrupts"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
@@ -132,8 +133,7 @@ local function ids_of(opts)
   if opts.node_count then
     return node_ids.numbered(opts.node_count)
   end
-  return opts.nodes or graph.is_edge_list(opts.operand) and node_ids.of_file(opts.operand)
-    or node_ids.numbered(DEFAULT_NODES)
+  return opts.nodes or node_ids.of_graphs(opts.operand) or node_ids.numbered(DEFAULT_NODES)
 end
 
 -- Builds a graph. A Lua graph file has two uses: --topology runs it once, whereas a script that
@@ -146,12 +146,12 @@ end
 ---@return sim.graph.Graph
 local function build(name, ids, seed, regions)
   local built, why = failure.catch(graph.build, name, ids, seed, regions)
-  if not name:find("%.lua$") then
+  if not graphs.is_script(name) then
     return failure.need(built, why)
   end
   stop_if_interrupted()
-  local found = rehearse({ path = name, command = { name }, ids = ids, regions = regions },
-    built and (checks.both_ways(built.neighbours, ids)))
+  local found = rehearse({ path = name, command = { graph.path(name) }, ids = ids,
+    regions = regions }, built and (checks.both_ways(built.neighbours, ids)))
   built = built or { neighbours = failure.need(found.builds, why)[1].neighbours, latencies = {},
     notes = { "works only as a script's topology, and not with --topology" } }
   local what = found.error and "a real node cannot build it: " .. found.error.text
@@ -175,7 +175,7 @@ local function of_name(opts)
     or { regions = {}, region_of = {} }
   local built = reading(name, build, name, ids, opts.seed, net.region_of)
   local notes = built.notes
-  if name:find("%.lua$") then -- the links of other graphs have both directions
+  if graphs.is_script(name) then -- the links of other graphs have both directions
     local _, one_way = checks.both_ways(built.neighbours, ids)
     if one_way then
       local is_refused = graph.why_apart(built.neighbours, ids) ~= nil

@@ -18,7 +18,6 @@ local last_run = require "sim.store.last_run"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local next_step = require "sim.show.next_step"
-local node_ids = require "sim.options.node_ids"
 local option_table = require "sim.options.table"
 local options = require "sim.options"
 local pages = require "sim.show.page"
@@ -72,14 +71,11 @@ end
 
 -- The run without the nodes that a graph has named at the start, since a save may change them.
 local function as_asked(opts)
-  local asked, unnamed = opts.asked, { nodes = false, ["node-count"] = false }
-  if opts.has_nodes_of_file then
-    return options.with_nodes(description.vary(opts.run, unnamed),
-      node_ids.of_file(opts.run.topology))
-  elseif not asked or asked.nodes or asked["node-count"] or not opts.run.engine.is_script then
+  local asked = opts.asked
+  if not asked or asked.nodes or asked["node-count"] then
     return opts.run
   end
-  return description.vary(opts.run, unnamed)
+  return description.vary(opts.run, { nodes = false, ["node-count"] = false })
 end
 
 -- Returns a judged run, whose world may be open. Raises a failure if there is none.

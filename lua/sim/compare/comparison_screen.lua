@@ -17,7 +17,6 @@ local pages = require "sim.show.page"
 local result = require "sim.show.result"
 local rows_of = require "sim.compare.rows"
 local sorted = require "hearsay.sorted"
-local standings = require "sim.compare.standings"
 local terminal_table = require "sim.compare.terminal_table"
 
 local screen = {}
@@ -47,18 +46,15 @@ end
 ---@param compared sim.compare.Result
 ---@param missing string[] the names of those figures
 ---@param is_verbose boolean?
-local function add_footnotes(page, compared, missing, is_verbose)
+---@param doubt string? what more seeds could show
+local function add_footnotes(page, compared, missing, is_verbose, doubt)
   if missing[1] and not is_verbose then
     local more = missing[2] and " and more" or ""
     page:paragraph(('Add --verbose to see "%s"%s.'):format(missing[1], more), { color = "dim" })
   end
   add_changed_policies(page, compared.rows)
-  local lines = standings.lines(compared.groups)
-  if lists.find(lines, function(line) return line.standing == "close" end) then
-    page:paragraph("More --seeds may separate the choices that are too close to tell.",
-      { color = "dim" })
-  end
-  if compared.had_limits and not compared.goal.picks_winner then
+  page:paragraph(doubt or "", { color = "dim" })
+  if compared.goal.has_lost_limits and not compared.goal.picks_winner then
     page:paragraph("No limits apply, since the files do not store them. Repeat --limits or "
       .. "--challenge to apply them.")
   end
@@ -148,14 +144,16 @@ local function insert_footer(page, table_end, footer)
   end
 end
 
---- Returns the text of the screen.
 ---@param compared sim.compare.Result
----@param style table see cli.terminal
----@param is_verbose boolean? true to add the details above the table
----@return string
-function screen.text(compared, style, is_verbose)
-  local page, all = pages.new(style), notes_of(compared)
-  header.add_facts(page, compared.title, compared.header.facts)
+---@param style table
+---@param is_verbose boolean?
+---@param title sim.Title
+---@param doubt string? the footnote on what more seeds could show
+---@return sim.ScreenPage
+---@return integer # how many notes it shows
+local function page_of(compared, style, is_verbose, title, doubt)
+  local page, all, added = pages.new(style), notes_of(compared), {}
+  header.add_facts(page, title, compared.header.facts)
   page:rule()
   if is_verbose then
     details.add(page, compared, style.ascii and "+-" or nil)
@@ -167,7 +165,7 @@ function screen.text(compared, style, is_verbose)
   local above = page:rows(page.lines)
   local missing, footer = terminal_table.add(page, comparison_table.of(compared))
   local table_end = #page.lines
-  add_footnotes(page, compared, missing, is_verbose)
+  add_footnotes(page, compared, missing, is_verbose, doubt)
 
   local has_limits = compared.goal.picks_winner
   local mark, sentences = conclusion.of(compared)
@@ -189,7 +187,7 @@ function screen.text(compared, style, is_verbose)
   local step = step_for("the first failure")
   if all[1] then
     page:line()
-    local added = add_notes(page, all, pages.ROWS - page:rows(page.lines) - page:rows(step))
+    added = add_notes(page, all, pages.ROWS - page:rows(page.lines) - page:rows(step))
     if #added < #all and not is_verbose then
       page:paragraph(("Add --verbose to see %s."):format(format.count(#all - #added, "more note")),
         { color = "dim" })
@@ -200,6 +198,26 @@ function screen.text(compared, style, is_verbose)
   lists.append(page.lines, step)
   if page:rows(page.lines) - above > pages.ROWS then
     insert_footer(page, table_end, footer)
+  end
+  return page, #added
+end
+
+--- Returns the text of the screen. A footnote says that one seed cannot tell a lead from chance. If
+--- that would cost a note, or the screen's last row, the title says it instead.
+---@param compared sim.compare.Result
+---@param style table see cli.terminal
+---@param is_verbose boolean? true to add the details above the table
+---@return string
+function screen.text(compared, style, is_verbose)
+  local title = compared.title
+  local page, count = page_of(compared, style, is_verbose, title, conclusion.doubt(compared))
+  if conclusion.may_be_chance(compared) and not is_verbose then
+    local short, short_count = page_of(compared, style, false, { workload = title.workload,
+      program = title.program, remark = title.remark .. ": a lead may be chance" })
+    local is_too_long = page:rows(page.lines) > pages.ROWS
+    if short:rows(short.lines) <= pages.ROWS and (is_too_long or short_count > count) then
+      return short:text()
+    end
   end
   return page:text()
 end

@@ -73,7 +73,8 @@ local function usual_figures(compared, lines)
   end)
   local list = { limits.message_figure(compared.rows, compared.goal),
     misses_nodes and known.reached }
-  local latencies = { known.median, known.max, known["all-median"] }
+  local latencies = lists.distinct(lists.append(lists.append({}, compared.goal.latencies),
+    { known.median, known.max, known["all-median"] }))
   local metrics = statistics.main_figures(statistics.of_rows(compared.rows))
   if challenges.has_latency(compared.header) then
     return lists.append(lists.append(list, latencies), metrics)
@@ -116,7 +117,9 @@ local function columns_of(compared, lines)
     end
   end
   for _, column in ipairs(columns) do
-    if not column.is_needed and (column.figure.measure or column.figure.name == "all-median") then
+    local is_other_latency = column.figure.unit == "ms"
+      and not lists.contains(goal.latencies, column.figure)
+    if not column.is_needed and (column.figure.measure or is_other_latency) then
       break
     end
     column.is_important = true

@@ -209,6 +209,26 @@ function conclusion.of(compared)
   return mark, { headline }
 end
 
+--- Whether a winner has beaten another good choice on a single seed.
+---@param compared sim.compare.Result
+---@return boolean
+function conclusion.may_be_chance(compared)
+  return lists.find(compared.groups, function(group) return group.may_be_chance end) ~= nil
+end
+
+--- Returns a sentence that says what more seeds could show, if the winners are not certain.
+---@param compared sim.compare.Result
+---@return string?
+function conclusion.doubt(compared)
+  if conclusion.may_be_chance(compared) then
+    return "One seed cannot tell whether a lead is chance. More --seeds can."
+  end
+  local close = lists.find(standings.lines(compared.groups), function(line)
+    return line.standing == "close"
+  end)
+  return close and "More --seeds may separate the choices that are too close to tell." or nil
+end
+
 --- Returns sentences that name the winners, for the conditions that have any.
 ---@param compared sim.compare.Result
 ---@return string[]

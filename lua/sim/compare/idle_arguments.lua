@@ -1,10 +1,10 @@
---- Refuses a comparison of arguments that the script does not read. Its table would show a tie
---- between settings that never ran, such as a line and a grid that were both the grid.
+--- Finds the programs of a comparison that do not read the arguments that it varies. The table
+--- would show a tie between settings that never ran.
 
-local description = require "sim.options.description"
 local failure = require "sim.base.failure"
 local lists = require "sim.base.lists"
 local probe = require "sim.program.probe"
+local scripts = require "sim.options.scripts"
 local value = require "sim.base.value"
 
 -- Returns a text that is the same for runs that differ only in the script's arguments.
@@ -46,14 +46,13 @@ end
 -- Whether there are runs that differ only in the arguments, and all such runs have the same result.
 -- A failure counts as a difference, since the user must see it first. The check under partitions,
 -- which the user has not asked for, can wait.
----@param outcomes table[]
----@param job_of fun(number: integer): sim.compare.Job
+---@param results {job: sim.compare.Job, outcome: table}[] those of one program
 ---@param names_faults boolean
 ---@return boolean
-local function are_all_repeated(outcomes, job_of, names_faults)
+local function are_all_repeated(results, names_faults)
   local firsts, has_repeats = {}, false
-  for i, outcome in ipairs(outcomes) do
-    local job = job_of(i)
+  for _, result in ipairs(results) do
+    local job, outcome = result.job, result.outcome
     local setting = setting_of(job, outcome.seed)
     local first = firsts[setting]
     if outcome.failure and (job.side == "plain" or names_faults)
@@ -69,28 +68,37 @@ end
 ---@param run sim.Description
 ---@return boolean
 local function has_parameters(run)
-  local words = lists.append(description.command(run), { "no_such_parameter=1" })
-  return not probe(words, run.program.limits)
+  local words = scripts.words(run)
+  return words ~= nil
+    and not probe(lists.append(words, { "no_such_parameter=1" }), run.program.limits)
 end
 
---- Raises a failure if no argument has changed any result, unless the script has declared those
---- arguments: then the tie is the answer. Call it for a comparison of one simulated script. Among
---- several, one without parameters is a baseline. And the runs of a native program can differ by
---- the mere text of its arguments.
+--- Looks for programs whose results no argument has changed, unless a script has declared those
+--- arguments: then the tie is the answer. Raises a failure if it is the only program. Among several
+--- it is a baseline, so its rows get the field `ignores_arguments`.
 ---@param outcomes table[]
 ---@param job_of fun(number: integer): sim.compare.Job
 ---@param names_faults boolean whether the user has chosen faults
 return function(outcomes, job_of, names_faults)
-  local first = job_of(1)
-  local setting = first.row.setting
-  if not (setting and are_all_repeated(outcomes, job_of, names_faults))
-    or has_parameters(first.run) then
-    return
+  local by_program = {}
+  for i, outcome in ipairs(outcomes) do
+    lists.add(by_program, job_of(i).row.program, { job = job_of(i), outcome = outcome })
   end
-  local advice = "A script reads them as in: node.parameters({ window = 0.3 }, ...)"
-  if setting.topology then
-    advice = "To choose the graph of the topology message, write --topology for topology=."
+  for _, results in pairs(by_program) do
+    local first = results[1].job
+    if first.row.setting and are_all_repeated(results, names_faults)
+      and not has_parameters(first.run) then
+      local advice = first.row.setting.topology
+        and "To choose the graph of the topology message, write --topology for topology=."
+        or scripts.words(first.run)
+        and "A script reads them as in: node.parameters({ window = 0.3 }, ...)"
+        or "The program gets them as words such as window=0.3."
+      failure.need(#results < #outcomes,
+        "no argument changed the runs, so there is nothing to compare.\n" .. advice,
+        failure.BAD_OPTIONS)
+      for _, result in ipairs(results) do
+        result.job.row.ignores_arguments = true
+      end
+    end
   end
-  failure.raise("no argument changed the runs, so there is nothing to compare.\n" .. advice,
-    failure.BAD_OPTIONS)
 end

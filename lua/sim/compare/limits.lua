@@ -18,8 +18,11 @@ local limits = {}
 ---@field is_open boolean? true if a value equal to `number` misses the limit, as in the challenges
 
 ---@class sim.compare.Goal the criteria by which the rows of compare are judged
+---@field asked sim.compare.Asked
+---@field has_lost_limits boolean? true if the files of --merge had limits, and do not store them
 ---@field bounds sim.compare.Bound[]
 ---@field cost sim.compare.Figure the figure by which the rows are ranked
+---@field latencies sim.compare.Figure[] the median and the maximum; see limits.latency_figures
 ---@field picks_winner boolean? true if the user has given --limits or --challenge
 ---@field challenge string? the challenge that has set all limits
 ---@field names_faults boolean? true if the user has named the faults
@@ -38,14 +41,13 @@ end
 --- Lets a script's own metric win over a built-in figure whose `typed` name it has, such as
 --- "redundancy".
 ---@param goal sim.compare.Goal
----@param cost_name string? the value of --cost
 ---@param has_metric fun(name: string): any
-function limits.prefer_metrics(goal, cost_name, has_metric)
+function limits.prefer_metrics(goal, has_metric)
   local function chosen(figure, name)
     local is_own = name and name == figure.typed and has_metric(name)
     return is_own and figures.of_measure(name, "mean") or figure
   end
-  goal.cost = chosen(goal.cost, cost_name)
+  goal.cost = chosen(goal.cost, goal.asked.cost)
   for _, bound in ipairs(goal.bounds) do
     bound.figure = chosen(bound.figure, bound.name)
   end
@@ -66,6 +68,26 @@ function limits.message_figure(rows, goal)
     return row.plain.valid == "valid" and not limits.worst(row.plain, per_value)
   end)
   return has_values and not (is_named or lacks_values) and per_value or per_operation
+end
+
+--- Returns the median and the maximum by which to judge speed. Where all rows have it, that is the
+--- time to all nodes, because reads sample only a few nodes, which makes the stable latency of a
+--- large cluster far too low. It is the stable latency if a limit or the cost names only that.
+---@param rows sim.compare.Row[]
+---@param goal sim.compare.Goal
+---@return sim.compare.Figure[]
+function limits.latency_figures(rows, goal)
+  local known, named = figures.by_name, limits.named_figures(goal)
+  local stable, delivery = { known.median, known.max }, { known["all-median"], known.all }
+  local function is_named(pair)
+    return lists.contains(named, pair[1]) or lists.contains(named, pair[2])
+  end
+  local has_delivery = lists.find(rows, function(row) return row.plain.worst.all end)
+  local lacks_delivery = lists.find(rows, function(row)
+    return row.plain.valid == "valid" and not row.plain.worst.all
+  end)
+  local is_true = is_named(delivery) or has_delivery and not (lacks_delivery or is_named(stable))
+  return is_true and delivery or stable
 end
 
 --- Returns the worst value of a figure among the seeds, or nil if the runs do not have it.

@@ -1,5 +1,5 @@
 --- Lists the notes below the table of compare. They say why a row is invalid or doubtful, which
---- faults had no effect, and which rows ignored --topology.
+--- faults had no effect, and which rows ignored --topology or their arguments.
 
 local effects = require "sim.nemesis.effects"
 local format = require "sim.base.format"
@@ -47,6 +47,7 @@ function notes.of(compared, name_of)
     lists.append(all, { text and { row = row, kind = kind,
       text = format.cut(format.clean(name_of(row) .. ": " .. text), NOTE_COLUMNS) } or nil })
   end
+  local is_named = {} -- the programs that ignore their arguments, and have their note
   for _, row in ipairs(compared.rows) do
     local plain = statistics.why_invalid(row.plain.stats)
     local faulty = statistics.why_invalid(row.faulty.stats)
@@ -61,6 +62,11 @@ function notes.of(compared, name_of)
     add(row, "Failed", plain or not ignores_faults and faulty)
     add(row, "Unknown", why_unknown(row.plain, "") or why_unknown(row.faulty, "under faults, "))
     add(row, "Note", row.faulty.valid == "valid" and idle_faults(row.faulty))
+    if row.ignores_arguments and not is_named[row.program] then
+      is_named[row.program] = true
+      table.insert(all, { row = row, kind = "Note", is_about_option = true,
+        text = format.clean("no argument changed the runs of " .. row.program) })
+    end
     if row.unused_topology then
       table.insert(all, { row = row, kind = "Warning", is_about_option = true,
         text = row.script .. " " .. row.unused_topology })

@@ -13,8 +13,6 @@ local paired = require "sim.compare.paired"
 
 local order = {}
 
-local MEDIAN, MAX = figures.by_name.median, figures.by_name.max
-
 ---@param side sim.compare.Side
 ---@param figure sim.compare.Figure
 ---@return number # lower is better
@@ -29,12 +27,12 @@ end
 --- Sorts lines by the figures of their worst seed, the best first. At equal cost, a row whose nodes
 --- used the given --topology comes before a row whose nodes ignored it.
 ---@param lines sim.compare.Line[]
----@param cost sim.compare.Figure
-function order.sort(lines, cost)
-  local keys = {}
+---@param goal sim.compare.Goal
+function order.sort(lines, goal)
+  local keys, cost, median, max = {}, goal.cost, table.unpack(goal.latencies)
   for _, line in ipairs(lines) do
     keys[line] = { rank_of(line.side, cost), line.row.unused_topology and 1 or 0,
-      rank_of(line.side, MEDIAN), rank_of(line.side, MAX), line.row.script .. line.row.topology }
+      rank_of(line.side, median), rank_of(line.side, max), line.row.script .. line.row.topology }
   end
   table.sort(lines, function(a, b)
     for i, key in ipairs(keys[a]) do
@@ -74,14 +72,14 @@ end
 --- maximum latency counts, unless the median latency is clear too.
 ---@param a sim.compare.Side
 ---@param b sim.compare.Side
----@param cost sim.compare.Figure
+---@param goal sim.compare.Goal
 ---@return sim.compare.Lead
-function order.lead(a, b, cost)
-  local in_cost = lead_in(a, b, cost)
+function order.lead(a, b, goal)
+  local in_cost = lead_in(a, b, goal.cost)
   if in_cost ~= "same" then
     return in_cost
   end
-  local in_median, in_max = lead_in(a, b, MEDIAN), lead_in(a, b, MAX)
+  local in_median, in_max = lead_in(a, b, goal.latencies[1]), lead_in(a, b, goal.latencies[2])
   if in_median == "ahead" or in_median == "behind" or in_max == "same" then
     return in_median
   end

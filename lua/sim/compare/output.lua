@@ -6,10 +6,12 @@
 ---
 --- The other keys are the fields of sim.compare.Row and sim.compare.Side (rows.lua), with these
 --- differences. `topology` is the graph that the values travelled along, and `given_topology` is
---- the option. `cost` names the figure that ranks the rows. `by_seed` has `seeds`, and for each
---- figure a list in their order. In `figures`, `reached` is the lower of `reached-fraction` and
+--- the option. `cost` names the figure that ranks the rows, and `asked` has the options that
+--- judge them. `by_seed` has `seeds`, and for each figure a list in their order.
+--- In `figures`, `reached` is the lower of `reached-fraction` and
 --- `shown-fraction`, but under `stats` and `spread` it is `reached-fraction` alone.
 
+local challenges = require "sim.options.challenges"
 local failure = require "sim.base.failure"
 local figures = require "sim.compare.figures"
 local format = require "sim.base.format"
@@ -18,6 +20,7 @@ local limits = require "sim.compare.limits"
 local lists = require "sim.base.lists"
 local paired = require "sim.compare.paired"
 local parts = require "sim.store.parts"
+local results = require "sim.run.results"
 local rows_of = require "sim.compare.rows"
 local schema = require "sim.base.schema"
 local statistics = require "sim.compare.statistics"
@@ -51,7 +54,7 @@ function output.encode(row, goal)
   local data = copy(row)
   local listed = lists.append(limits.named_figures(goal), figures.kept)
   data.topology, data.given_topology = rows_of.used_graph(row), row.topology
-  data.cost = goal.cost.name
+  data.cost, data.asked = goal.cost.name, goal.asked
   for _, one in ipairs(SIDES) do
     local side = row[one.side] --[[@as sim.compare.Side]]
     local spread = side.graph and { graph = side.graph }
@@ -111,6 +114,14 @@ local function verdict(v, path)
   return not IS_VERDICT[v] and path .. " is not a verdict" or nil
 end
 
+local function limits_text(v, path)
+  return not (type(v) == "string" and limits.kind(v)) and path .. " is not a list of limits" or nil
+end
+
+local function challenge(v, path)
+  return not challenges.tasks[v] and path .. " is not a challenge" or nil
+end
+
 local SPREAD = schema.object({ graph = schema.text }, nil, function(v, path)
   return (type(v) ~= "number" or v < 0) and path .. " is not a number from 0" or nil
 end)
@@ -133,7 +144,10 @@ local ROW = schema.object({
   by_seed = paired.schema, fault_by_seed = paired.schema,
   setting = SETTING, choice = schema.text, condition = SETTING,
   header = schema.object({ facts = schema.list(schema.text) },
-    { workload = schema.text, unit = schema.text, faults = schema.text }, schema.any),
+    { workload = schema.text, unit = schema.text, faults = schema.text, fault_names = schema.text,
+      args = schema.list(schema.text) }, schema.any),
+  program = schema.text, place = schema.integer, challenge = schema.text, cost = schema.text,
+  asked = schema.object({}, { cost = schema.text, limits = limits_text, challenge = challenge }),
   ok_fraction = schema.number, fault_ok_fraction = schema.number,
 }, schema.any)
 
@@ -142,14 +156,39 @@ local function row_schema(v, path)
   return ROW(v, path) or not (v.given_topology or v.topology) and "topology is missing" or nil
 end
 
+-- Puts the rows of each file back into the order in which they were planned. The header and the
+-- columns that name the rows follow that order.
+---@param list sim.Part[]
+local function restore_order(list)
+  local firsts, keys = {}, {}
+  for i, part in ipairs(list) do
+    firsts[part.path] = firsts[part.path] or i
+    keys[part] = { firsts[part.path], part.data.place or i, i }
+  end
+  table.sort(list, function(a, b)
+    local level = lists.find({ 1, 2 }, function(at) return keys[a][at] ~= keys[b][at] end) or 3
+    return keys[a][level] < keys[b][level]
+  end)
+end
+
+--- Returns the text of --json, which is also that of a stored comparison.
+---@param compared sim.compare.Result
+---@return string
+function output.text(compared)
+  return results.encode(lists.map(compared.rows, function(row)
+    return output.encode(row, compared.goal)
+  end)) .. "\n"
+end
+
 --- Merges the --json files of several machines. The machines may have divided either the seeds or
 --- the scripts among them.
 ---@param line sim.CommandLine
 ---@return sim.compare.Row[]
----@return boolean had_limits # whether the files were judged by limits, which they do not store
+---@return sim.Part[] parts # what each file has on each row
 function output.merge(line)
   local list = parts.read(line, "compare", row_schema)
   parts.check_options(list)
+  restore_order(list)
   local merged, by_id, parts_by_id = {}, {}, {}
   for _, part in ipairs(list) do
     local more = output.decode(part.data)
@@ -161,6 +200,7 @@ function output.merge(line)
     else
       by_id[id] = more
       table.insert(merged, more)
+      more.place = #merged
     end
     lists.add(parts_by_id, id, part)
   end
@@ -173,7 +213,7 @@ function output.merge(line)
         .. "%s, and %s on %s"):format(first.script, first.topology, row.script, row.topology)))
     end
   end
-  return merged, lists.find(list, function(part) return part.data.missed end) ~= nil
+  return merged, list
 end
 
 return output

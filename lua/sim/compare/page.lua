@@ -1,6 +1,7 @@
 --- Builds the HTML page of a comparison. It prepares the data that report/page/heading.js,
 --- frontier.js and curves.js show: the table of the terminal, a plot for each condition, and the
---- means of all figures.
+--- means of all figures. The worst seed decides a comparison, so the table, those plots and the
+--- curves of the deciding figures all show the worst seed.
 
 local challenges = require "sim.options.challenges"
 local comparison_table = require "sim.compare.comparison_table"
@@ -10,7 +11,6 @@ local json = require "hearsay.json"
 local labels = require "sim.compare.labels"
 local limits = require "sim.compare.limits"
 local lists = require "sim.base.lists"
-local nemesis = require "sim.nemesis"
 local pages = require "sim.report.page"
 local rows_of = require "sim.compare.rows"
 local standings = require "sim.compare.standings"
@@ -18,54 +18,78 @@ local statistics = require "sim.compare.statistics"
 
 local page = {}
 
+-- The latencies that frontier.js always offers as an axis, and its names for them.
+local AXES = { median = "median", max = "most", all = "all" }
+
 -- Returns the challenge whose conditions a line has, if the cost is messages. Only then can the
 -- line be compared with the challenge's limits and its public solutions.
 ---@param line sim.compare.Line
 ---@param compared sim.compare.Result
 ---@return table?
 local function challenge_of(line, compared)
-  local run = compared.runs[line.row]
-  local is_plain = line.side == line.row.plain and (run.loss or 0) == 0
-    and not (run.network or run.mix) and compared.goal.cost.name == "messages"
-  return is_plain and challenges.find(compared.header.workload, run) or nil
+  local is_plain = line.side == line.row.plain and compared.goal.cost.name == "messages"
+  return is_plain and lists.find(challenges.list, function(challenge)
+    return challenge.name == line.row.challenge
+  end) or nil
+end
+
+-- Returns the figure that a plot first sets against the cost: the limit that its cheapest loser has
+-- missed, or else the first limit. Returns nil if only the cost has a limit.
+---@param section {lines: sim.compare.TableLine[]}
+---@param goal sim.compare.Goal
+---@return sim.compare.Figure?
+local function deciding_figure(section, goal)
+  local bounds = {}
+  for _, shown in ipairs(section.lines) do
+    lists.append(bounds, shown.line.missed)
+  end
+  return (lists.find(lists.append(bounds, goal.bounds), function(bound)
+    return bound.figure.name ~= goal.cost.name
+  end) or {}).figure
 end
 
 -- Returns the limits of --limits or --challenge, which the page draws as lines.
 ---@param goal sim.compare.Goal
+---@param axes table<string, sim.compare.Figure> the figures of the plot, by their names there
 ---@return table[]
-local function limits_of(goal)
-  local by_name = {}
-  for _, bound in ipairs(goal.bounds) do
-    by_name[bound.figure.name] = not bound.is_floor and bound.number or nil
+local function limits_of(goal, axes)
+  local drawn = { name = goal.challenge or "limits" }
+  for key, figure in pairs(axes) do
+    for _, bound in ipairs(goal.bounds) do
+      if bound.figure.name == figure.name and (key == "other" or not bound.is_floor) then
+        drawn[key] = bound.number
+      end
+    end
   end
-  return { goal.bounds[1] and { name = goal.challenge or "limits",
-    servers = by_name[goal.cost.name], median = by_name.median, most = by_name.max,
-    all = by_name.all } }
+  return { goal.bounds[1] and drawn }
 end
 
 ---@param shown sim.compare.TableLine
 ---@param name string
 ---@param goal sim.compare.Goal
 ---@param columns sim.compare.TableColumn[]
+---@param axes table<string, sim.compare.Figure>
 ---@return table? # the line's point in the plot that frontier.js draws; nil if it has no cost
-local function point_of(shown, name, goal, columns)
+local function point_of(shown, name, goal, columns, axes)
   local line, side = shown.line, shown.line.side
-  local cost = statistics.get(side.stats, goal.cost)
-  if not (cost and limits.worst(line.side, goal.cost)) then
-    return nil
-  end
-  local failed, own = line.failed or line.is_fragile and line.row.faulty, side.stats.figures
+  local failed = line.failed or line.is_fragile and line.row.faulty
   ---@type table<string, any>
   local point = { kind = "ours", name = name, standing = line.standing, remark = shown.remark,
-    why = failed and (statistics.why_invalid(failed.stats) or failed.defect) or nil, errors = {},
+    why = failed and (statistics.why_invalid(failed.stats) or failed.defect) or nil,
     missed = json.array(lists.distinct(lists.map(columns, function(column)
       return lists.contains(side.missed or {}, column.figure.name) and column.name or nil
     end))) }
-  for key, estimate in pairs({ servers = cost, median = side.worst.median and own.median,
-    most = side.worst.max and own.max, all = side.worst.all and own.all }) do
-    point[key], point.errors[key] = estimate.mean, estimate.ci95
+  for key, figure in pairs(axes) do
+    point[key] = limits.deciding_value(side, figure, goal)
   end
-  return point
+  return point.servers and point or nil
+end
+
+---@param figure sim.compare.Figure
+---@return table # the fields of the figure that frontier.js needs
+local function axis_figure(figure)
+  return { name = figure.measure and figure.about or figure.name, about = figure.about,
+    unit = figure.unit, isGain = figure.is_gain }
 end
 
 -- Returns the data of the plot that frontier.js draws for one section of the table.
@@ -80,18 +104,27 @@ local function plot_of(section, compared, columns)
     return challenge_of(shown.line, compared)
   end)
   local challenge = #found == #section.lines and found[1] or {}
-  local drawn = goal.picks_winner and limits_of(goal) or challenge.limits or {}
-  local title = section.title == "" and cost.about .. " against latency" or section.title
-  return { title = title:gsub("^%l", string.upper),
-    unit = compared.header.unit, limits = json.array(drawn), published = challenge.published,
-    hasChoices = has_choices,
-    axis = not (drawn[1] and (drawn[1].median or drawn[1].most)) and "all" or nil,
-    cost = { name = cost.measure and cost.about or cost.name, about = cost.about, unit = cost.unit,
-      isGain = cost.is_gain },
+  local deciding = deciding_figure(section, goal)
+  local other = deciding and not AXES[deciding.name] and deciding or nil
+  local axes = { servers = cost, other = other }
+  for name, key in pairs(AXES) do
+    axes[key] = figures.by_name[name]
+  end
+  local first = other and "other" or AXES[(deciding or goal.latencies[2]).name]
+  if not deciding and challenge.limits then -- its public solutions have only stable latencies
+    first = nil
+  end
+  local title = section.title ~= "" and section.title
+    or ("%s against %s"):format(cost.about, other and other.about or "latency")
+  return { title = title:gsub("^%l", string.upper), unit = compared.header.unit,
+    limits = json.array(goal.picks_winner and limits_of(goal, axes) or challenge.limits or {}),
+    published = challenge.published, hasChoices = has_choices, axis = first,
+    isWorst = (section.lines[1].line.side.stats or {}).seeds ~= 1,
+    cost = axis_figure(cost), other = other and axis_figure(other),
     points = lists.map(section.lines, function(shown)
       local name = compared.choices.names[shown.line.row]
       return point_of(shown, (has_choices or shown.line.condition == "") and name
-        or shown.line.condition, goal, columns)
+        or shown.line.condition, goal, columns, axes)
     end) }
 end
 
@@ -102,38 +135,60 @@ local function plotted_figure(figure)
     is_true = figure.is_true, is_gain = figure.is_gain }
 end
 
--- Returns the name of a row's curve for the legend: its program and topology, without the swept
--- values.
+---@param rows sim.compare.Row[]
+---@param field "program"|"topology"
+---@return boolean
+local function differ(rows, field)
+  return lists.find(rows, function(row) return row[field] ~= rows[1][field] end) ~= nil
+end
+
+-- Returns a row's program without its folder, and without a leading ./node.
 ---@param row sim.compare.Row
----@param bins string[]
----@param has_graphs boolean?
 ---@return string
-local function series_of(row, bins, has_graphs)
-  local bin = ""
-  for _, text in ipairs(bins[2] and bins or {}) do
-    bin = #text > #bin and (row.script .. " "):sub(1, #text + 1) == text .. " " and text or bin
+local function program_of(row)
+  return (row.program:gsub("^%S*node ", ""):gsub("^[^%s=]*/", ""))
+end
+
+-- Returns the worst values of some figures in a set of runs, by name.
+---@param side sim.compare.Side
+---@param list sim.compare.Figure[]
+---@param goal sim.compare.Goal
+---@return table<string, number>
+local function worst_values(side, list, goal)
+  local values = {}
+  for _, figure in ipairs(list) do
+    values[figure.name] = limits.deciding_value(side, figure, goal)
   end
-  local words = { bin ~= "" and bin:match("[^/]*$") or nil }
-  return table.concat(lists.append(words, { has_graphs and row.topology or nil }), ", ")
+  return values
 end
 
 ---@param compared sim.compare.Result
----@param bins string[] the programs, as the user has typed them
 ---@return table # the data that curves.js plots
-local function study_of(compared, bins)
-  local goal, names = compared.goal, labels.of_rows(compared.rows)
-  local faults = lists.distinct(nemesis.names(compared.runs[compared.rows[1]]))
+local function study_of(compared)
+  local goal, rows, names = compared.goal, compared.rows, labels.of_rows(compared.rows)
+  local deciding = figures.distinct(limits.named_figures(goal))
+  local has_programs, has_graphs = differ(rows, "program"), differ(rows, "topology")
   return {
-    seeds = compared.seeds, faults = table.concat(faults, " and "), showsFaults = goal.names_faults,
+    faults = compared.header.fault_names or "faults", showsFaults = goal.names_faults,
+    deciding = lists.map(deciding, function(figure)
+      local plotted = plotted_figure(figure)
+      plotted.isWorst, plotted.measure, plotted.key = true, figure.measure, figure.key
+      return plotted
+    end),
     figures = lists.map(figures.all, plotted_figure),
-    ofGroup = lists.map(figures.of_group, plotted_figure), cost = goal.cost.name,
-    measures = statistics.main_figures(statistics.of_rows(compared.rows)),
+    ofGroup = lists.map(figures.of_group, plotted_figure),
+    measures = statistics.main_figures(statistics.of_rows(rows)),
     bounds = lists.map(goal.bounds, function(bound)
       return { name = bound.figure.name, number = bound.number }
     end),
-    rows = lists.map(rows_of.by_name(compared.rows), function(row)
-      return { name = names[row], series = series_of(row, bins, compared.sweeps_topology),
-        setting = row.setting or {}, sides = { row.plain.stats, row.faulty.stats },
+    rows = lists.map(rows_of.by_name(rows), function(row)
+      -- A curve has the name of its program and its topology, without the swept values.
+      local series = lists.append({ has_programs and program_of(row) or nil },
+        { has_graphs and row.topology or nil })
+      return { name = names[row], series = table.concat(series, ", "), setting = row.setting or {},
+        sides = { row.plain.stats, row.faulty.stats },
+        worst = { worst_values(row.plain, deciding, goal),
+          worst_values(row.faulty, deciding, goal) },
         isBest = { row.plain.standing == "cheapest", row.faulty.standing == "cheapest" } }
     end),
   }
@@ -156,9 +211,8 @@ end
 
 --- Returns the HTML of the page.
 ---@param compared sim.compare.Result
----@param bins string[] the programs, as the user has typed them
 ---@return string
-function page.render(compared, bins)
+function page.render(compared)
   local shown = comparison_table.of(compared)
   local plots = lists.map(shown.sections, function(section)
     return plot_of(section, compared, shown.columns)
@@ -167,13 +221,19 @@ function page.render(compared, bins)
   if not compared.goal.picks_winner then
     lists.append(sentences, conclusion.winners(compared))
   end
-  local facts = { compared.header.workload, compared.title.program:match(".+") }
+  lists.append(sentences, { conclusion.doubt(compared) })
+  local facts = lists.append({ compared.header.workload }, { compared.title.program:match(".+") })
   lists.append(facts, compared.header.facts)
-  plots[1].study = study_of(compared, bins)
+  -- The files of early releases have only the worst figures.
+  local has_means = not lists.find(compared.rows, function(row)
+    return not (row.plain.stats and row.faulty.stats)
+  end)
+  plots[1].study = has_means and study_of(compared) or nil
   plots[1].summary = { mark = mark, sentences = sentences, table = table_of(shown),
     facts = lists.append(facts, { compared.title.remark }) }
-  return pages.render(bins[2] and "A comparison" or bins[1]:match("[^/]*$"),
-    { "heading", "frontier", "curves" }, plots)
+  return pages.render(differ(compared.rows, "program") and "A comparison"
+    or program_of(compared.rows[1]),
+    { "heading", "frontier", has_means and "curves" or nil }, plots)
 end
 
 return page

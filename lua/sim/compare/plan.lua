@@ -152,6 +152,13 @@ function plan.first_value(name, text)
     or text
 end
 
+--- Returns a program with the first value of each of its own lists and ranges.
+---@param text string
+---@return string
+function plan.first_program(text)
+  return sweep.program(text, 2)[1].command
+end
+
 --- Returns the program's arguments, with the first value of each swept parameter. The program is
 --- started with them to find its workload.
 ---@param opts sim.CommandLine
@@ -256,13 +263,16 @@ local function with_words(command, words)
   return table.concat(followed({ command }, lists.map(words, kinds.quote)), " ")
 end
 
--- Returns every way to pick one value from each dimension. In each result, `name` labels the row,
--- and `bin` is the command that its nodes run.
----@param bin string
+-- Returns every way to pick one form of a program, and one value from each dimension. In each
+-- result, `name` labels the row, and `bin` is the command that its nodes run.
+---@param forms {command: string, swept: string[]}[] see sweep.program
 ---@param dimensions sim.compare.Value[][]
 ---@return table[]
-local function combinations(bin, dimensions)
-  local all = { { name = bin, choice = bin, condition = {}, setting = {}, changes = {} } }
+local function combinations(forms, dimensions)
+  local all = lists.map(forms, function(form)
+    return { name = form.command, choice = form.command, condition = {},
+      setting = settings_of(form.swept, ""), changes = {} }
+  end)
   for _, values in ipairs(dimensions) do
     local longer = {}
     for _, before in ipairs(all) do
@@ -281,7 +291,7 @@ local function combinations(bin, dimensions)
   return all
 end
 
--- If one script takes its nodes from its own graph, this gives the other runs the same nodes, so
+-- If one run takes its nodes from a graph, this gives the other runs the same nodes, so
 -- that the rows are comparable.
 ---@param runs sim.Description[]
 ---@return sim.Description[]
@@ -289,7 +299,7 @@ local function with_same_nodes(runs)
   local function has_nodes(run)
     return run.given.nodes or run.given["node-count"]
   end
-  local named = lists.find(runs, function(run) return run.engine.is_script and has_nodes(run) end)
+  local named = lists.find(runs, function(run) return not run.engine.server and has_nodes(run) end)
   if not named then
     return runs
   end
@@ -330,21 +340,25 @@ function plan.make(opts)
   local plain = sources.is_named(opts.typed) and FAULT_FREE or {}
   local dimensions, args, swept = dimensions_of(opts)
   local asked, base = assert(opts.asked), opts.run
-  if base.engine.is_script and not (asked.nodes or asked["node-count"]) then
+  if not (asked.nodes or asked["node-count"]) then
     -- The nodes may have come from the graph of the first row, and other rows have other graphs.
     base = description.vary(base, { nodes = false, ["node-count"] = false })
   end
-  local count = 2.0 * #opts.several.bin * math.max(#topologies, 1) * opts.seeds
+  local forms, count = {}, 0.0
+  for i, bin in ipairs(opts.several.bin) do
+    forms[i] = sweep.program(bin, opts.steps)
+    count = count + 2 * #forms[i] * math.max(#topologies, 1) * opts.seeds
+  end
   for _, values in ipairs(dimensions) do
     count = count * #values
   end
   check_count(count)
-  for _, bin in ipairs(opts.several.bin) do
-    for _, one in ipairs(combinations(bin, dimensions)) do
+  for i, bin in ipairs(opts.several.bin) do
+    for _, one in ipairs(combinations(forms[i], dimensions)) do
       for _, topology in ipairs(topologies[1] and topologies or { opts.run.topology }) do
         interrupts.raise_if_pending()
         rows[#rows + 1] = { script = one.name, topology = topology, unmixed = one.unmixed,
-          choice = one.choice, condition = one.condition,
+          choice = one.choice, condition = one.condition, program = bin, place = #rows + 1,
           setting = next(one.setting) and one.setting or nil }
         local run = description.vary(base, joined(one.changes, { args = args,
           bin = kinds.command_words(one.bin), topology = topologies[1] and topology or false }))

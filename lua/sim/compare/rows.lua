@@ -28,6 +28,11 @@ local verdicts = require "sim.show.verdict"
 
 ---@class sim.compare.Row
 ---@field script string the command with all swept values
+---@field program string the program as the user has typed it, with its own lists and ranges
+---@field place integer the row's position before the ranking
+---@field ignores_arguments true? whether its program gave the same results with all swept values
+---@field challenge string? the challenge whose conditions its runs have; see sim.options.challenges
+---@field asked sim.compare.Asked? how the comparison is judged; set in a row from a file
 ---@field choice string the command with only the swept values that the user controls
 ---@field condition sim.compare.Condition the other swept values
 ---@field topology string the topology that the simulator suggested to the nodes

@@ -2,17 +2,22 @@
 
 local batch = require "sim.batch"
 local challenges = require "sim.options.challenges"
+local check_idle_arguments = require "sim.compare.idle_arguments"
+local check_topology_argument = require "sim.run.topology_argument"
 local description = require "sim.options.description"
 local extension = require "sim.base.extension"
 local format = require "sim.base.format"
+local json = require "hearsay.json"
 local labels = require "sim.compare.labels"
 local limits = require "sim.compare.limits"
 local lists = require "sim.base.lists"
+local nemesis = require "sim.nemesis"
 local options = require "sim.options"
 local parts = require "sim.store.parts"
 local plan = require "sim.compare.plan"
-local refuse_idle_arguments = require "sim.compare.idle_arguments"
+local probe = require "sim.program.probe"
 local rows_of = require "sim.compare.rows"
+local scripts = require "sim.options.scripts"
 local shared_facts = require "sim.compare.shared_facts"
 local sources = require "sim.nemesis.sources"
 local statistics = require "sim.compare.statistics"
@@ -112,6 +117,17 @@ local function add_checked(outcome, named)
   end
 end
 
+-- Says how to give parameters to one of several scripts, if a script loads only without them.
+---@param run sim.Description
+---@param opts sim.CommandLine
+---@return string?
+local function hint_of_parameters(run, opts)
+  local words = (opts.parameter_count or 0) > 0 and scripts.words(run)
+  return words and not probe(words) and probe({ words[1] })
+    and ('\nTo give a parameter to one script only, write it as in --bin "mine.lua %s"')
+      :format(opts.args[1]) or nil
+end
+
 --- Makes all runs, and returns the rows without their ranking. Raises a failure if a run cannot
 --- start, or after Ctrl-C.
 ---@param opts sim.CommandLine
@@ -120,8 +136,18 @@ end
 function runs.compare(opts, goal)
   local rows, planned, swept, args = plan.make(opts)
   local source = opts.run.engine.is_script and system.read(opts.run.program.words[1]) or ""
-  for _, note in ipairs(sweep.notes(opts.args, opts.parameter_count or 0, source)) do
+  local notes = sweep.notes(opts.args, opts.parameter_count or 0, source)
+  for _, bin in ipairs(opts.several.bin) do
+    local own = sweep.parameters_in(bin)
+    lists.append(notes, sweep.notes(own, #own, ""))
+  end
+  for _, note in ipairs(notes) do
     runs.say(note)
+  end
+  for i, row in ipairs(rows) do
+    if i == 1 or row.program ~= rows[i - 1].program then
+      check_topology_argument(planned[2 * i - 1], opts)
+    end
   end
   local jobs, each = jobs_of(opts, rows, planned)
   local function job_of(number)
@@ -133,19 +159,18 @@ function runs.compare(opts, goal)
       must_converge = opts.run.converge },
     explain = function(place, why)
       local name = labels.of_rows(rows)[jobs[place].row]
-      return rows[2] and ("%s\nThis happened in the row %s"):format(why, name) or why
+      return (rows[2] and ("%s\nThis happened in the row %s"):format(why, name) or why)
+        .. (opts.several.bin[2] and hint_of_parameters(jobs[place].run, opts) or "")
     end,
     on_interrupt = function(so_far) report_failures(so_far, job_of) end })
-  if opts.run.engine.is_script and not opts.several.bin[2] then
-    refuse_idle_arguments(outcomes, job_of, sources.is_given(opts.run))
-  end
+  check_idle_arguments(outcomes, job_of, sources.is_given(opts.run))
   warn(outcomes, lists.map(planned, options.unread_arguments), lists.append({}, opts.notes))
-  limits.prefer_metrics(goal, opts.cost, function(name)
+  limits.prefer_metrics(goal, function(name)
     return lists.find(outcomes, function(outcome) return (outcome.measures or {})[name] end)
   end)
 
   local named, how = limits.named_figures(goal), { cost = goal.cost, unit = unit_of(outcomes) }
-  local firsts, faulty_runs = {}, {}
+  local firsts = {}
   for i, outcome in ipairs(outcomes) do
     local job = job_of(i)
     local choice = rows_of.choice_id(job.row)
@@ -156,13 +181,14 @@ function runs.compare(opts, goal)
   for i, row in ipairs(rows) do
     local plain, faulty, first = planned[2 * i - 1], planned[2 * i], firsts[rows_of.choice_id(row)]
     parts.label(row, "compare", opts, plain, opts.seeds, { "topology", "--", table.unpack(swept) })
-    row.header = { workload = first.workload, unit = how.unit,
+    row.header = { workload = first.workload, unit = how.unit, args = json.array(args),
+      fault_names = table.concat(lists.distinct(nemesis.names(faulty)), " and "),
       facts = shared_facts.of_run(row, plain, first),
       faults = goal.names_faults and table.concat(sources.describe(faulty), " and ") or nil }
-    faulty_runs[row] = faulty
+    local is_plain = (faulty.loss or 0) == 0 and not (faulty.network or faulty.mix)
+    row.challenge = is_plain and (challenges.find(first.workload, faulty) or {}).name or nil
   end
-  return { rows = rows, goal = goal, runs = faulty_runs, seeds = opts.seeds, args = args,
-    sweeps_topology = opts.several.topology[2] ~= nil }
+  return { rows = rows, goal = goal }
 end
 
 return runs

@@ -10,6 +10,8 @@ local lists = require "sim.base.lists"
 ---@field unit string? what the latencies measure, such as "stable everywhere"
 ---@field facts string[] the conditions without faults, worded as in the header of `test`
 ---@field faults string? a description of the faults, if the user has named them
+---@field fault_names string? the kinds of faults in the row's second set of runs
+---@field args string[]? the script's arguments that are the same in all rows
 
 local shared_facts = {}
 
@@ -41,27 +43,29 @@ function shared_facts.of_rows(rows)
     return not lists.find(rows, function(row) return not lists.contains(row.header.facts, fact) end)
   end)
   return { workload = first.workload and format.clean(first.workload), unit = first.unit,
-    faults = first.faults, facts = lists.map(facts, format.clean) }
+    faults = first.faults, fault_names = first.fault_names, args = first.args,
+    facts = lists.map(facts, format.clean) }
+end
+
+---@param row sim.compare.Row
+---@return string
+local function seeds_of(row)
+  local ranges, stats = row["seed-ranges"] or {}, row.plain.stats
+  if ranges[1] and not ranges[2] then
+    local first, last = table.unpack(ranges[1])
+    return (first == last and "seed %d" or "worst of seeds %d to %d"):format(first, last)
+  end
+  local seeds = stats and format.count(stats.seeds, "seed") or "all seeds"
+  return stats and stats.seeds == 1 and seeds or "worst of " .. seeds
 end
 
 --- Returns the first line of the header.
 ---@param compared sim.compare.Result
 ---@return sim.Title
 function shared_facts.title(compared)
-  local run = compared.runs and compared.runs[compared.rows[1]]
   local words = { compared.choices.shared ~= "" and compared.choices.shared or nil }
-  if not run then
-    local stats = compared.rows[1].plain.stats
-    local seeds = stats and format.count(stats.seeds, "seed") or "all seeds"
-    return { workload = compared.header.workload or "merged", program = words[1] or "",
-      remark = stats and stats.seeds == 1 and seeds or "worst of " .. seeds }
-  end
-  local remark = ("seed %d"):format(run.seed)
-  if compared.seeds > 1 then
-    remark = ("worst of seeds %d to %d"):format(run.seed, run.seed + compared.seeds - 1)
-  end
-  return { workload = compared.header.workload, remark = remark,
-    program = table.concat(lists.append(words, compared.args), " ") }
+  return { workload = compared.header.workload or "merged", remark = seeds_of(compared.rows[1]),
+    program = table.concat(lists.append(words, compared.header.args or {}), " ") }
 end
 
 return shared_facts

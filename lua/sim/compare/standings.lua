@@ -40,6 +40,7 @@ local sorted = require "hearsay.sorted"
 ---@field lines sim.compare.Line[] the cheapest first
 ---@field leaders sim.compare.Line[] the winner, or the lines that are tied or close. A single
 ---   choice never wins
+---@field may_be_chance boolean? true if the winner has beaten another good choice on a single seed
 
 local standings = {}
 
@@ -96,21 +97,23 @@ end
 -- Sorts the lines of a group, and marks its leaders: the first line that is good enough, and each
 -- other such line that it is not clearly ahead of.
 ---@param group sim.compare.Group
----@param cost sim.compare.Figure
-local function rank(group, cost)
-  order.sort(group.lines, cost)
+---@param goal sim.compare.Goal
+local function rank(group, goal)
+  order.sort(group.lines, goal)
   local within = lists.filter(group.lines[2] and group.lines or {}, function(line)
-    return line.standing == "within" and limits.worst(line.side, cost)
+    return line.standing == "within" and limits.worst(line.side, goal.cost)
   end)
   local standing = "cheapest"
   group.leaders[1] = within[1]
   for i = 2, #within do
-    local lead = order.lead(within[1].side, within[i].side, cost)
+    local lead = order.lead(within[1].side, within[i].side, goal)
     if lead ~= "ahead" then
       table.insert(group.leaders, within[i])
       standing = lead == "same" and standing ~= "close" and "tied" or "close"
     end
   end
+  group.may_be_chance = within[2] and not group.leaders[2]
+    and (within[1].side.stats or {}).seeds == 1
   for _, line in ipairs(group.leaders) do
     line.standing = standing
   end
@@ -131,13 +134,14 @@ local function by_condition(rows)
 end
 
 --- Returns a group for each condition, and records in each row's runs their `standing`, and the
---- limits that they have `missed`.
+--- limits that they have `missed`. It also chooses the goal's `latencies`.
 ---@param rows sim.compare.Row[]
 ---@param goal sim.compare.Goal
 ---@param faults string a description of the faults, in case the user has named them
 ---@return sim.compare.Group[]
 function standings.rank(rows, goal, faults)
   local groups = {}
+  goal.latencies = limits.latency_figures(rows, goal)
   local sides = { { key = "plain" } }
   if goal.names_faults then
     sides = { { key = "plain", faults = false }, { key = "faulty", faults = faults } }
@@ -147,7 +151,7 @@ function standings.rank(rows, goal, faults)
       local title = labels.of_condition(same[1].condition, side.faults)
       local group = { title = title, leaders = {},
         lines = lists.map(same, function(row) return line_of(row, row[side.key], title, goal) end) }
-      rank(group, goal.cost)
+      rank(group, goal)
       for _, line in ipairs(group.lines) do
         line.side.standing = line.standing
         if goal.picks_winner then

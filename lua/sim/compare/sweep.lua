@@ -52,13 +52,32 @@ local function range(low, high, steps)
   return texts
 end
 
+-- Splits a graph's name before its last number or range, as in "./hubs.lua:" and "1..3". A number
+-- by itself belongs to the name before it in the list, so "random:3,4" lists two graphs.
+---@param item string
+---@param last_stem string
+---@return string stem # empty for a name without parameters
+---@return string rest
+local function split_graph(item, last_stem)
+  local stem, rest = item:match("^(.*:)([%d.]+)$")
+  if stem then
+    return stem, rest
+  end
+  return item:find("^%d[%d.]*$") and last_stem or "", item
+end
+
 -- Expands a parameter's list or range into its values. Returns nil if it has a single value.
 ---@param word string a parameter, such as fanout=2,3,4
 ---@param steps integer
 ---@return string[]?
 local function values_of(word, steps)
   local text, values, is_swept = word:match("=(.*)$"), {}, false
-  for item in (text .. ","):gmatch("(.-),") do
+  local stem = ""
+  for listed in (text .. ","):gmatch("(.-),") do
+    local item = listed
+    if word:find("^%-?%-?topology=") then
+      stem, item = split_graph(listed, stem)
+    end
     local first, last = item:match("^([%d.eE+-]-)%.%.([%d.eE+-]*)$")
     if first and (first .. last):find("%d") then
       local low, high = tonumber(first), tonumber(last)
@@ -67,11 +86,13 @@ local function values_of(word, steps)
         refuse(word, "expected a range from a lower number to a higher one, as in window=0.1..3")
       end
       is_swept = true
-      lists.append(values, range(low --[[@as number]], high --[[@as number]], steps))
+      for _, value in ipairs(range(low --[[@as number]], high --[[@as number]], steps)) do
+        values[#values + 1] = stem .. value
+      end
     elseif item == "" and text ~= "" then
       refuse(word, "expected values with commas between them, as in fanout=2,3,4")
     else
-      values[#values + 1] = item
+      values[#values + 1] = stem .. item
     end
   end
   local is_there = {}
@@ -93,6 +114,14 @@ function sweep.option_values(flag, text, steps)
   return values and lists.map(values, function(value)
     return text:find("%%") and value .. "%" or value
   end)
+end
+
+--- Expands the value of --topology into the graphs that it lists.
+---@param text string
+---@param steps integer
+---@return string[]
+function sweep.graphs(text, steps)
+  return values_of("--topology=" .. text, steps) or { text }
 end
 
 --- Expands the parameters that have a list or a range into all combinations of their values.
@@ -121,6 +150,37 @@ function sweep.expand(args, count, steps)
     end
   end
   return settings, rest
+end
+
+--- Returns the parameters in a program's command that may be lists or ranges. One in quotes is a
+--- single value.
+---@param text string a command such as "mine.lua hubs=1,2"
+---@return string[]
+function sweep.parameters_in(text)
+  local bare = lists.matches((text:gsub("%b''", "_'"):gsub('%b""', '_"')), "%S+")
+  return lists.filter({ table.unpack(kinds.command_words(text) or {}, 2) }, function(word)
+    return word:find("^[%a_][%w_]*=") and lists.contains(bare, word)
+  end)
+end
+
+--- Expands the lists and ranges in a program's command.
+---@param text string
+---@param steps integer
+---@return {command: string, swept: string[]}[] # each combination, with its words such as hubs=2
+function sweep.program(text, steps)
+  local own = sweep.parameters_in(text)
+  local settings, rest = sweep.expand(own, #own, steps)
+  local listed = lists.filter(own, function(word) return not lists.contains(rest, word) end)
+  return lists.map(settings, function(setting)
+    local value_of = {}
+    for i, word in ipairs(listed) do
+      value_of[word] = setting[i]
+    end
+    return { swept = setting, command = not listed[1] and text
+      or kinds.command_text(lists.map(assert(kinds.command_words(text)), function(word)
+        return value_of[word] or word
+      end)) }
+  end)
 end
 
 --- Returns a note for each parameter that is swept as a list, although the user may have meant one

@@ -6,6 +6,7 @@ local description = require "sim.options.description"
 local engines = require "sim.engines"
 local failure = require "sim.base.failure"
 local faults = require "sim.nemesis.faults"
+local graph = require "sim.graph"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local nemesis = require "sim.nemesis"
@@ -216,7 +217,8 @@ function plan.new(opts, wanted, challenge)
   self.offers_disk = not challenge and (opts.engine.is_script or opts.program.flags_at ~= nil)
   self.adds_latency = challenge and challenge.latency == 0
     and not (opts.given.latency or opts.network or opts.engine.server or opts.live)
-  self.fixed["node-count"] = (wanted.asked or opts.given)["node-count"] and true
+  local typed = not graph.is_edge_list(opts.topology) and wanted.asked -- a file fixes the nodes
+  self.fixed["node-count"] = (typed or opts.given)["node-count"] and true
   local has_own_nodes = self.fixed["node-count"] or opts.given.nodes or opts.given.faults
     or opts.load or opts.live
   self.node_counts = has_own_nodes and json.array() or possible_node_counts(opts)

@@ -24,7 +24,7 @@ local relative_path -- the first file that the graph file finds only through the
 local function watch_paths(library, name)
   local original = library[name]
   library[name] = function(file, ...)
-    if type(file) == "string" and file ~= path and not file:find("^/") then
+    if type(file) == "string" and file ~= graphs.split(path) and not file:find("^/") then
       relative_path = relative_path or file
     end
     return original(file, ...)

@@ -10,7 +10,6 @@ local json = require "hearsay.json"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local rehearse = require "sim.graph.rehearsal"
-local script_files = require "hearsay.internal.script_files"
 local sources = require "sim.base.sources"
 
 ---@class sim.graph.Declared
@@ -21,6 +20,16 @@ local sources = require "sim.base.sources"
 ---@field is_function boolean? true if a function in a script builds its graph
 ---@field is_replaced boolean? true if a message handler has replaced the chosen neighbours
 ---@field policy sim.graph.Policy? the policy of hearsay.gossip that the script uses
+
+---@class sim.graph.NamedFile
+---@field name string the file's name as it is written in the script
+---@field path string? where it was found; nil if it cannot be read
+
+--- The graph that a script chooses, as far as its main part shows. See sim.program.script_graph.
+---@class sim.graph.OfScript
+---@field declared sim.graph.Declared
+---@field nodes string[]? the nodes that its graph names, if that graph is a table
+---@field file sim.graph.NamedFile? its first graph file
 
 ---@class sim.graph.Policy
 ---@field name string the policy in use
@@ -47,12 +56,12 @@ local function policy_of(values, unused)
     unused = unused[1] and unused, caveat = values["policy caveat"] }
 end
 
---- Returns the graphs and the gossip policy that the scripts of a world say they use.
----@param world table
+--- Returns the graphs and the gossip policy that some "has" statements declare.
+---@param statements {subject: string, value: string, node: string}[]
 ---@return sim.graph.Declared
-function declared.of(world)
+function declared.read(statements)
   local found, values, unused = { files = {} }, {}, {}
-  for _, statement in ipairs(world:facts("has")) do
+  for _, statement in ipairs(statements) do
     local file = statement.subject:match("^topology file (.*)")
     local option = statement.subject:match("^unused option (.*)")
     values[statement.subject] = statement.value
@@ -70,6 +79,13 @@ function declared.of(world)
   found.is_own = values["own topology"] ~= nil
   found.is_function = values["topology function"] ~= nil
   return found
+end
+
+--- Returns the graphs and the gossip policy that the scripts of a world say they use.
+---@param world table
+---@return sim.graph.Declared
+function declared.of(world)
+  return declared.read(world:facts("has"))
 end
 
 --- Whether a script does not use the graph that it has chosen: a handler has set other neighbours,
@@ -109,14 +125,6 @@ function declared.graph_count(world)
   return count
 end
 
---- Returns the path of a script's first graph file; nil if it has none that can be read.
----@param found sim.graph.Declared
----@return string?
-function declared.path(found)
-  local file = found.files[1]
-  return file and (failure.catch(script_files.find, file.name, file.script, sources.read))
-end
-
 ---@param builds {neighbours: sim.graph.Neighbours, warning: string?}[] one build for each node; if
 ---   there are fewer, all nodes use the first
 ---@param ids string[]
@@ -136,19 +144,19 @@ end
 -- Builds the graph from a script's graph file. The simulator builds it first, which saves the file
 -- for the stored run. Then it is built as each real node would build it. If those results differ
 -- from the simulator's, the simulated nodes get them instead.
----@param file {name: string, script: string, node: string}
+---@param file {name: string, script: string, command: string[]?} `command` is that of a process
 ---@param cluster table
 ---@param regions? table<string, string>
 ---@return sim.graph.ScriptFile
 local function read_file(file, cluster, regions)
-  local path, ids = script_files.find(file.name, file.script, sources.read), cluster.nodes
+  local path, ids = graphs.find(file.name, file.script, sources.read), cluster.nodes
   local own, why = failure.catch(function()
     local built, warning = graphs.for_script(path, ids, graph.host(nil, regions))
     built.warning = warning
     return built
   end)
   local rehearsal = rehearse({ path = path, ids = ids, regions = regions,
-    command = { file.script, table.unpack(cluster.opts.command, 2) },
+    command = { file.script, table.unpack(file.command or cluster.opts.command, 2) },
     limits = cluster.opts.limits }, own and own.neighbours)
   local builds = rehearsal.builds or { own }
   local first_stands_for_all = builds[1] and not rehearsal.disagreement
@@ -165,16 +173,23 @@ local function read_file(file, cluster, regions)
       has_only_weights = own and own.has_only_weights } }
 end
 
---- Reads the graph files of the scripts. Raises a failure that names a bad one.
+--- Reads the graph files of the scripts. Raises a failure that names a bad one. A process has not
+--- started yet, so the cluster's options list the files of the scripts that run as processes.
 ---@param cluster table see sim.run.cluster
 ---@param regions? table<string, string>
 ---@return sim.graph.ScriptFile[]
 function declared.read_files(cluster, regions)
-  return lists.map(declared.of(cluster.world).files, function(file)
-    if cluster.is_script(file.node) then
-      local read, why = failure.catch(read_file, file, cluster, regions)
-      return failure.need(read, ("topology %s: %s"):format(file.name, why))
+  local files = lists.filter(declared.of(cluster.world).files, function(file)
+    return cluster.is_script(file.node)
+  end)
+  for _, file in ipairs(cluster.opts.files_of_processes or {}) do
+    if not lists.find(files, function(other) return other.name == file.name end) then
+      table.insert(files, file)
     end
+  end
+  return lists.map(files, function(file)
+    local read, why = failure.catch(read_file, file, cluster, regions)
+    return failure.need(read, ("topology %s: %s"):format(file.name, why))
   end)
 end
 

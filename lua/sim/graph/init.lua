@@ -9,6 +9,7 @@ local graphs = require "hearsay.internal.graph"
 local interrupts = require "sim.base.interrupts"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
+local names = require "hearsay.internal.graph.names"
 local sources = require "sim.base.sources"
 local topology = require "hearsay.topology"
 local topology_names = require "hearsay.topology.names"
@@ -17,7 +18,7 @@ local user_code = require "sim.base.user_code"
 local graph = {}
 
 local NAMED = 8 -- the maximum number of nodes that a message lists
-local parsed = {} -- the last graph file, which gives a command its nodes and each run its links
+local parsed = {} -- the graph files, which give a command its nodes and each run its links
 
 ---@alias sim.graph.Neighbours hearsay.internal.graph.Neighbours
 ---@alias sim.graph.Graph hearsay.internal.graph.Graph
@@ -27,7 +28,8 @@ graph.names = lists.append(lists.append({}, topology.names),
   { "random:4", "small-world", "watts-strogatz", "scale-free", "clusters" })
 
 --- Whether a value of --topology names a file. A built-in graph wins over a file of the same name.
----@param name string
+--- A spec's table or function counts as a file.
+---@param name hearsay.internal.graph.Wanted
 ---@return boolean
 function graph.is_file(name)
   return not graphs.name_of(name)
@@ -37,7 +39,14 @@ end
 ---@param name string
 ---@return boolean
 function graph.is_edge_list(name)
-  return graph.is_file(name) and not name:find("%.lua$")
+  return graph.is_file(name) and not graphs.is_script(name)
+end
+
+--- Returns the path of a graph file, without the parameters that may follow a Lua file's name.
+---@param name string
+---@return string
+function graph.path(name)
+  return (graphs.split(name))
 end
 
 --- Parses the value of --topology for the option parser. It does not read a graph file, since a
@@ -115,12 +124,14 @@ end
 ---@param path string
 ---@return any # the graph as a table, or a function that returns one
 local function run_file(path)
-  local made = call_interruptibly(sources.run, path)
-  if type(made) ~= "function" then
-    return made
-  end
-  made = user_code.keep_on_stack(made)
-  return function(...) return call_interruptibly(made, ...) end
+  return (call_interruptibly(sources.run, path))
+end
+
+---@param make function
+---@return function
+local function guard(make)
+  make = user_code.keep_on_stack(make)
+  return function(...) return call_interruptibly(make, ...) end
 end
 
 --- Returns the callbacks with which hearsay.internal.graph reads and runs files in the simulator.
@@ -129,19 +140,19 @@ end
 ---@param regions? table<string, string>
 ---@return hearsay.internal.graph.Host
 function graph.host(seed, regions)
-  return { read = sources.read, run = run_file, seed = seed, regions = regions,
+  return { read = sources.read, run = run_file, guard = guard, seed = seed, regions = regions,
     describe_error = user_code.describe, max_nodes = kinds.MAX_NODES, parsed = parsed }
 end
 
 --- Builds a graph. Raises a failure that says what is wrong with a file.
----@param name string the value of --topology
+---@param name hearsay.internal.graph.Wanted the value of --topology, or a spec's graph
 ---@param ids string[]
 ---@param seed integer
 ---@param regions? table<string, string> the region of each node
 ---@return sim.graph.Graph
 function graph.build(name, ids, seed, regions)
   local built = graphs.resolve(name, ids, graph.host(seed, regions))
-  if name:find("%.lua$") then
+  if type(name) == "string" and graphs.is_script(name) then
     built.notes = { (select(2, checks.both_ways(built.neighbours, ids))) }
   end
   return built
@@ -186,11 +197,17 @@ end
 
 graph.why_apart = checks.why_apart
 
---- Returns the nodes of a graph file, in natural order. Raises a failure that names the file if
---- there are too many.
----@param path string
----@return string[]? # nil if the file is invalid, which is reported when the graph is built
+--- Returns the nodes that a graph file or a table names, in natural order. Raises a failure that
+--- names the file if there are too many.
+---@param path hearsay.internal.graph.Wanted
+---@return string[]? # nil for any other graph, and for an invalid file, which is reported when the
+---   graph is built
 function graph.nodes_in(path)
+  if type(path) == "table" then
+    return names.of_table(path)
+  elseif type(path) ~= "string" or not graph.is_file(path) then
+    return nil
+  end
   local ids, why, status = failure.catch(graphs.nodes_in, path, graph.host())
   failure.need(not status, ("%s: %s"):format(path, why), status)
   return ids

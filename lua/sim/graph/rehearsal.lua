@@ -10,6 +10,7 @@
 local bundle = require "hearsay.bundle"
 local digest = require "hearsay.digest"
 local disagreement = require "sim.graph.disagreement"
+local graphs = require "hearsay.internal.graph"
 local interrupts = require "sim.base.interrupts"
 local lists = require "sim.base.lists"
 local sources = require "sim.base.sources"
@@ -17,7 +18,7 @@ local system = require "sim.base.system"
 local worlds = require "hearsay.world"
 
 ---@class sim.graph.Stage
----@field path string the path of the graph file
+---@field path string the path of the graph file, followed by its parameters
 ---@field command string[] the script and its arguments
 ---@field ids string[]
 ---@field regions? table<string, string>
@@ -163,7 +164,7 @@ end
 ---@param own sim.graph.Neighbours? the graph as the simulator built it, unless that failed
 ---@return sim.graph.Rehearsal
 return function(stage, own)
-  local text = stage.path:find("%.lua$") and system.read(stage.path)
+  local text = graphs.is_script(stage.path) and system.read((graphs.split(stage.path)))
   if not text then
     return {}
   end

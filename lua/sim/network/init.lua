@@ -1,9 +1,10 @@
---- The network that --network names: a preset, or a file of Lua or JSON in the same form. The page
--- lua/docs/faults.md describes its fields.
+--- The network that --network names: a preset, a file of Lua or JSON in the same form, or a graph
+-- file whose nodes are the regions. The page lua/docs/faults.md describes its fields.
 -- @module sim.network
 
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
+local from_graph = require "sim.network.from_graph"
 local json = require "hearsay.json"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
@@ -40,16 +41,11 @@ local UNITS = { [""] = 1, b = 1, k = 1e3, kb = 1e3, m = 1e6, mb = 1e6, g = 1e9, 
 ---@return string? name
 ---@return string? hint
 function network.kind(text)
-  local is_file = text:find("%.lua$") or text:lower():find("%.json$")
-  if is_file or lists.contains(network.names, text) then
+  if lists.contains(network.names, text) or text:find("[./]") or sources.exists(text) then
     return text
   end
   local hint = kinds.suggest(text, network.names)
-  if text:find("%.%a+$") then
-    return nil, "expected a Lua or JSON file. For a table of latencies between nodes, use "
-      .. "--topology " .. kinds.quote(text)
-  end
-  return nil, hint:find("^expected") and hint .. ", or a Lua or JSON file" or hint
+  return nil, hint:find("^expected") and hint .. ", or a file" or hint
 end
 
 --- Parses the value of --payload: bytes, or a number with a unit such as 100kB or 1MiB.
@@ -66,22 +62,35 @@ function network.payload(text)
   return math.floor(bytes + 0.5)
 end
 
----@param name string
+-- Whether a JSON value is a graph, such as networkx writes, and not the fields of a network.
+---@param value any
+---@return boolean
+local function is_graph(value)
+  return type(value) == "table"
+    and (value[1] or value.links or value.edges or value.elements or value.graph) ~= nil
+end
+
+---@param name string|table
 ---@return table
 local function load(name)
-  if lists.contains(network.names, name) then
+  if type(name) == "table" then
+    return name
+  elseif lists.contains(network.names, name) then
     return (require("sim.network." .. name))
   end
   local text, why = sources.read(name)
   failure.need(text, "cannot read it: " .. tostring(why):match("[^: ][^:]*$"))
   local found
-  if name:lower():find("%.json$") then
-    found, why = json.decode(failure.need(user_text.decode(assert(text))), true)
-    failure.need(found ~= nil, "not JSON: " .. tostring(why))
-  else
+  if name:find("%.lua$") then
     local ok
     ok, found = xpcall(sources.run, user_code.describe, name)
     failure.need(ok, tostring(found))
+  elseif name:lower():find("%.json$") then
+    found, why = json.decode(failure.need(user_text.decode(assert(text))), true)
+    failure.need(found ~= nil, "not JSON: " .. tostring(why))
+    found = is_graph(found) and from_graph(name) or found
+  else
+    found = from_graph(name)
   end
   failure.need(type(found) == "table", "expected a table with some of the fields "
     .. table.concat(FIELDS, ", ") .. ", not a " .. type(found))
@@ -133,7 +142,8 @@ local function read_regions(given, ids)
     failure.need(type(name) == "string" and name:find("^[^%c,+:@%%]+$") and utf8.len(name),
       ("regions: expected names without , + : @ and %%, got %s"):format(tostring(name)))
     failure.need(not is_taken[name], ("regions: %s is listed twice"):format(name))
-    failure.need(not lists.contains(ids, name), ("regions: %s is the id of a node"):format(name))
+    failure.need(not lists.contains(ids, name), ("regions: %s is the id of a node. For latencies "
+      .. "between nodes, use --topology"):format(name))
     is_taken[name] = true
   end
   return lists.append({}, given)
@@ -230,7 +240,7 @@ end
 
 --- Loads the preset or file that --network names, and places the given nodes in it. Raises a
 --- failure if the network is invalid.
----@param name string the value of --network
+---@param name string|table the value of --network, or the table that a file would return
 ---@param ids string[]
 ---@return sim.network.Network
 function network.build(name, ids)

@@ -115,6 +115,18 @@ function groups.of(opts, net)
   return list
 end
 
+--- Returns the run as it would be if every node ran the main program, and then the same for each
+--- part of --mix.
+---@param opts sim.Description
+---@return sim.Description[]
+function groups.all(opts)
+  local list = { opts.mix and alone(opts, 0) or opts }
+  for number in ipairs(opts.mix or {}) do
+    list[number + 1] = alone(opts, number)
+  end
+  return list
+end
+
 --- Returns a description for the main program and for each program of --mix, each as if that
 --- program ran alone.
 ---@param opts sim.Description

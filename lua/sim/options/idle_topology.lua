@@ -5,14 +5,14 @@ local declared = require "sim.graph.declared"
 local description = require "sim.options.description"
 local graph = require "sim.graph"
 local lists = require "sim.base.lists"
-local probe = require "sim.program.probe"
+local scripts = require "sim.options.scripts"
 
 ---@param run sim.Description
 ---@param argument string? a further argument for the script
 ---@return string? # the name of the graph that the script chooses for itself, if it uses one
 local function chosen_by(run, argument)
-  local script = probe(lists.append(description.command(run), { argument }), run.program.limits)
-  local graphs = script and script.graphs
+  local args = lists.append(lists.append({}, run.args), { argument })
+  local graphs = (scripts.graph(description.vary(run, { args = args })) or {}).declared
   if graphs and graphs.is_own and not declared.is_set_aside(graphs) then
     return (graphs.files[1] or graphs).name
   end
@@ -25,8 +25,7 @@ end
 ---@param run sim.Description
 ---@return string?
 return function(run)
-  if not (run.given.topology and run.engine and run.engine.is_script) or run.mix
-    or graph.is_file(run.topology) then
+  if not (run.given.topology and run.engine) or run.mix or graph.is_file(run.topology) then
     return nil
   end
   local own = chosen_by(run)

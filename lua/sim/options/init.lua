@@ -2,7 +2,6 @@
 --- chooses the engine, and checks the options.
 
 local c_modules = require "sim.options.c_modules"
-local declared = require "sim.graph.declared"
 local description = require "sim.options.description"
 local engines = require "sim.engines"
 local failure = require "sim.base.failure"
@@ -19,6 +18,7 @@ local node_ids = require "sim.options.node_ids"
 local parser = require "sim.options.parser"
 local probe = require "sim.program.probe"
 local script_files = require "hearsay.internal.script_files"
+local scripts = require "sim.options.scripts"
 local spec_files = require "sim.program.spec_files"
 local system = require "sim.base.system"
 
@@ -51,17 +51,21 @@ local function has_named_nodes(opts)
   return not why
 end
 
--- Numbers the nodes from n0 if an option such as --faults names n0, and the user has not chosen the
--- nodes. The default nodes are n1 to n5, but --node-count begins at n0, and so do most examples.
----@param opts sim.Description
+-- Chooses the nodes of a run for which the user has not. They are those that a graph names. Failing
+-- that, they are numbered from n0 if an option such as --faults names n0. The default nodes are n1
+-- to n5, but --node-count begins at n0, and so do most examples.
+---@param opts sim.Description a description whose program has been located
 ---@param notes string[]
 ---@return sim.Description
-local function with_named_nodes(opts, notes)
-  if opts.given.nodes or opts.given["node-count"] or opts.live or has_named_nodes(opts) then
-    return opts
+local function with_nodes(opts, notes)
+  local ids = node_ids.of_graphs(opts.topology, scripts.graph(opts))
+  if ids and graph.nodes_option(ids) == "node-count" then
+    return description.vary(opts, { ["node-count"] = #ids })
+  elseif ids then
+    return description.vary(opts, { nodes = ids, ["node-count"] = false })
   end
   local counted = description.vary(opts, { ["node-count"] = #opts.nodes })
-  if not has_named_nodes(counted) then
+  if has_named_nodes(opts) or not has_named_nodes(counted) then
     return opts
   end
   table.insert(notes,
@@ -69,39 +73,13 @@ local function with_named_nodes(opts, notes)
   return counted
 end
 
---- Returns a copy of the run whose nodes are `ids`, such as the nodes of a graph file. If `ids` is
---- empty or nil, the run is unchanged.
----@param opts sim.Description a run without --nodes and --node-count
----@param ids string[]?
----@return sim.Description
-function options.with_nodes(opts, ids)
-  if not (ids and ids[1]) then
-    return opts
-  end
-  local option, text = graph.nodes_option(ids)
-  if option == "node-count" then
-    return description.vary(opts, { [option] = #ids })
-  end
-  return description.vary(opts, { nodes = node_ids.kind(text), ["node-count"] = false })
-end
-
--- Takes the nodes from the script's own topology table or graph file. The caller does this only
--- when neither --nodes nor --node-count is given.
----@param opts sim.Description a description whose program has been located
----@return sim.Description
-local function with_nodes_of_script(opts)
-  local found = probe(description.command(opts), opts.program.limits)
-  local path = found and declared.path(found.graphs)
-  return options.with_nodes(opts, found and found.graphs.nodes or path and node_ids.of_file(path))
-end
-
 --- Returns a warning if a script gets arguments that it never reads.
 ---@param opts sim.Description a description whose program has been located
 ---@return string?
 function options.unread_arguments(opts)
-  local args = description.command(opts)
+  local args = scripts.words(opts) or {}
   local script = table.remove(args, 1)
-  local why = opts.engine.is_script and script_files.why_unread(script, args, system.read)
+  local why = script and script_files.why_unread(script, args, system.read)
   local node = why and probe({ script }) -- the arguments of a spec are for busted
   return node and "warning: " .. why or nil
 end
@@ -114,19 +92,13 @@ local function resolve(opts, command, notes)
   failure.need(not (opts.virtual_time and (opts.real_time or opts.live)),
     ("--virtual-time and %s cannot be combined"):format(opts.live and "--live" or "--real-time"))
   local find = opts.mix and groups.locate or locate
-  local own_notes = {}
-  local named = with_named_nodes(opts, own_notes)
-  local located = find(named, command, own_notes)
-  if located.engine.server and named ~= opts then -- a server's nodes start at n0 anyway
-    located, own_notes = find(opts, command, {}), {}
+  local located = find(opts, command, notes)
+  if not (opts.given.nodes or opts.given["node-count"] or opts.live) then
+    located = with_nodes(located, notes)
   end
-  lists.append(notes, own_notes)
   lists.append(notes, { options.unread_arguments(located) })
   if located.engine.warning then
     table.insert(notes, "warning: " .. located.engine.warning)
-  end
-  if located.engine.is_script and not (opts.given.nodes or opts.given["node-count"]) then
-    located = with_nodes_of_script(located)
   end
   options.check(located)
   local late = limits.late_fault(located)

@@ -1,32 +1,27 @@
---- The layout of a run: its network, its graph, and the nodes that its scheduled faults affect. The
---- layout follows from the options, the files that they name, and the seed.
+--- The layout of a run: its network (see sim.network.plan), its groups, and the nodes that its
+--- scheduled faults affect. It follows from the options, the files that they name, and the seed.
 
+local challenges = require "sim.options.challenges"
+local description = require "sim.options.description"
 local failure = require "sim.base.failure"
 local faults = require "sim.nemesis.faults"
-local graph = require "sim.graph"
 local groups = require "sim.nemesis.groups"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local mixed = require "sim.options.groups"
 local nemesis = require "sim.nemesis"
-local network = require "sim.network"
-local sources = require "sim.base.sources"
+local plan = require "sim.network.plan"
+local scripts = require "sim.options.scripts"
 local workloads = require "sim.workloads"
 
----@class sim.Layout
----@field opts sim.Description
----@field net sim.network.Network?
----@field graph sim.graph.Graph? the topology. A graph file is read at once, whereas a built-in
----   graph is nil until the first call of Layout:neighbours
+---@class sim.Layout: sim.network.Plan
+---@field opts sim.Description the options to run with, whose `topology` is that of the plan
 ---@field faults sim.Scheduled[] the faults of --faults, with names such as regions replaced by node
 ---   ids
 ---@field groups sim.Group[]? the groups of --mix
 ---@field group_of table<string, sim.Group>? the group of each node, by id
----@field max_latency number the mean latency of the slowest link plus any jitter, in milliseconds
 ---@field is_large boolean
----@field has_uneven_links boolean whether the run has --network or per-link latencies. If so, a
----   message on a slow link does not hold up a message on a fast link
-local Layout = {}
+local Layout = setmetatable({}, plan.Plan)
 Layout.__index = Layout
 
 local layout = {}
@@ -35,34 +30,17 @@ local layout = {}
 --- the topology, and its report shows only some of the nodes.
 layout.LARGE = require("hearsay.internal.graph").LARGE
 
--- Calls `fn` on the value of an option. If `fn` fails, this raises the failure with the option and
--- its value in front, as in "--topology ring.lua: ..".
+-- Calls `fn`, which reads an option. If `fn` fails, this raises the failure with the option and its
+-- text in front, as in "--mix n9:old.lua: ..".
 ---@generic T
 ---@param option string
 ---@param text string
----@param fn fun(text: string, ...): T
----@param ... any
+---@param fn fun(): T
 ---@return T
-local function reading(option, text, fn, ...)
-  local result, why = failure.catch(fn, text, ...)
-  if not result then
-    sources.reject(text)
-    failure.raise(("--%s %s: %s"):format(option, kinds.quote(text), why), failure.BAD_OPTIONS)
-  end
-  return result
-end
-
---- The neighbours of each node. Raises a failure if the graph cannot be built.
----@return table<string, string[]>
-function Layout:neighbours()
-  local opts = self.opts
-  self.graph = self.graph or reading("topology", opts.topology, function(name)
-    local built = graph.build(name, opts.nodes, opts.seed, self.net and self.net.region_of)
-    local why = graph.is_file(name) and graph.why_apart(built.neighbours, opts.nodes)
-    failure.need(not why, why)
-    return built
-  end)
-  return self.graph.neighbours
+local function reading(option, text, fn)
+  local result, why = failure.catch(fn)
+  return failure.need(result, ("--%s %s: %s"):format(option, kinds.quote(text), why),
+    failure.BAD_OPTIONS)
 end
 
 --- The engine of a node.
@@ -81,17 +59,31 @@ function Layout:scripts()
   end)
 end
 
----@param self sim.Layout
----@return number milliseconds
-local function max_latency_of(self)
-  local max = self.opts.latency
-  for _, row in ipairs(self.net and self.net.latencies or {}) do
-    max = math.max(max, table.unpack(row))
+-- Whether a run has the workload, node count and latency of a challenge. It compares those options
+-- instead of looking for --challenge, because the printed command that repeats the run omits that
+-- flag.
+---@param opts sim.Description
+---@return boolean
+local function is_challenge(opts)
+  for _, task in ipairs(challenges.all) do
+    local asked, given = challenges.describe(task).given, opts.given
+    if asked.workload == given.workload and tonumber(asked["node-count"]) == opts.node_count
+      and (not asked.latency or asked.latency == given.latency) then
+      return true
+    end
   end
-  for _, edge in ipairs(self.graph and self.graph.latencies or {}) do
-    max = math.max(max, edge.latency)
-  end
-  return max + (self.net and self.net.jitter or 0)
+  return false
+end
+
+---@param opts sim.Description
+---@return sim.network.Plan
+local function plan_of(opts)
+  local file = lists.map(mixed.all(opts), function(one)
+    return (scripts.graph(one) or {}).file
+  end)[1]
+  return plan.new({ nodes = opts.nodes, seed = opts.seed, latency = opts.latency,
+    topology = opts.topology, network = opts.network, script_file = file,
+    keeps_latency = file and is_challenge(opts) })
 end
 
 --- Reads the files that the options name, as they are now, and finds the nodes of each fault.
@@ -99,16 +91,11 @@ end
 ---@param opts sim.Description
 ---@return sim.Layout
 function layout.read(opts)
-  local self = setmetatable({ opts = opts, faults = {}, is_large = #opts.nodes > layout.LARGE },
-    Layout)
-  if opts.network then
-    self.net = reading("network", opts.network, network.build, opts.nodes)
+  local self = setmetatable(plan_of(opts), Layout) --[[@as sim.Layout]]
+  if self.topology ~= opts.topology then
+    opts = description.vary(opts, { topology = self.topology })
   end
-  if graph.is_file(opts.topology) then
-    self:neighbours()
-  end
-  self.max_latency = max_latency_of(self)
-  self.has_uneven_links = (self.net or self.graph and self.graph.latencies[1]) ~= nil
+  self.opts, self.faults, self.is_large = opts, {}, #opts.nodes > layout.LARGE
   failure.need(opts.engine.is_simulated or not (self.has_uneven_links or opts.loss),
     "--live: real machines have their own network", failure.BAD_OPTIONS)
   if opts.mix then

@@ -73,8 +73,7 @@ end
 --- Raises a failure if --faults names a node that does not exist, or a node whose role the server
 --- file exempts from that fault.
 ---@param opts sim.Description
----@param nodes string[]? the ids to accept; by default the nodes of the run
-function limits.check_named_nodes(opts, nodes)
+function limits.check_named_nodes(opts)
   local may_have_roles = not opts.engine -- roles are unknown until the program has been located
   for _, fault in ipairs(opts.faults) do
     local may_serve = faults.get(fault.name).takes_services
@@ -88,10 +87,10 @@ function limits.check_named_nodes(opts, nodes)
       if role then
         refuse("--faults %s: the server file spares the role %s from faults", opts.given.faults,
           role.name)
-      elseif not lists.contains(nodes or opts.nodes, id) and not groups.may_be(id, opts)
+      elseif not lists.contains(opts.nodes, id) and not groups.may_be(id, opts)
         and not may_be_role and not takes_it then
         refuse("--faults %s: there is no node %s; %s", opts.given.faults, id,
-          groups.expected(nodes or opts.nodes, takes_all or may_serve and declared[1] ~= nil))
+          groups.expected(opts.nodes, takes_all or may_serve and declared[1] ~= nil))
       end
     end
   end

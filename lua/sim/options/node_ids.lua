@@ -1,9 +1,9 @@
 --- The ids of a cluster's nodes.
 
 local failure = require "sim.base.failure"
-local graph = require "sim.graph"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
+local plan = require "sim.network.plan"
 local services = require "sim.services"
 
 local node_ids = {}
@@ -45,14 +45,15 @@ function node_ids.kind(text)
   return ids
 end
 
---- Returns the nodes of a graph file. Raises a failure that names the file if a cluster cannot have
---- these nodes.
----@param path string
----@return string[]? # nil if the file is invalid, which is reported when the graph is built
-function node_ids.of_file(path)
-  local ids = graph.nodes_in(path)
-  local why = ids and ids[1] and select(2, node_ids.kind(table.concat(ids, ",")))
-  failure.need(not why, ("%s: %s"):format(path, why), failure.BAD_OPTIONS)
+--- Returns the nodes that the graphs of a cluster name; see sim.network.plan. Raises a failure if a
+--- cluster cannot have these nodes.
+---@param topology hearsay.internal.graph.Wanted?
+---@param script sim.graph.OfScript?
+---@return string[]?
+function node_ids.of_graphs(topology, script)
+  local ids, source = plan.nodes(topology, script)
+  local why = ids and select(2, node_ids.kind(table.concat(ids, ",")))
+  failure.need(not why, ("%s: %s"):format(source or "the topology", why), failure.BAD_OPTIONS)
   return ids
 end
 

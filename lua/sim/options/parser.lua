@@ -4,12 +4,10 @@ local command_line = require "hearsay.command_line"
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
-local graph = require "sim.graph"
 local kinds = require "sim.base.kinds"
 local limits = require "sim.options.limits"
 local lists = require "sim.base.lists"
 local maelstrom = require "sim.options.maelstrom"
-local node_ids = require "sim.options.node_ids"
 local option_table = require "sim.options.table"
 local program = require "cli.program"
 local sorted = require "hearsay.sorted"
@@ -32,6 +30,9 @@ local workloads = require "sim.workloads"
 ---   option's list or range
 ---@field first_arguments? fun(opts: sim.CommandLine): string[] returns the program's arguments,
 ---   with the first value of each swept parameter
+---@field first_program? fun(text: string): string returns a program with the first value of each
+---   list or range among its own parameters
+---@field graphs_in? fun(text: string, steps: integer): string[] expands a list or a range of graphs
 ---@field shortcut? fun(args: string[]): integer? called before the arguments are parsed. If it
 ---   returns an exit status, the command is done
 ---@field in_virtual_time boolean?
@@ -50,9 +51,12 @@ local workloads = require "sim.workloads"
 ---   that were inferred later, such as the nodes of a script's graph
 ---@field typed string[] the names of the options that the user typed, without those that the
 ---   command filled in, as --challenge does
+---@field words string[] the command's name and its arguments; set by sim.cli.arguments
 ---@field operand string?
 ---@field args string[] parameters such as window=0.1, and the words after --
 ---@field parameter_count integer? how many words of `args` came before --
+---@field owners table<integer, integer>? for each of those words, how many programs of `compare`
+---   came before it
 ---@field has_bin_option boolean? whether the user named the program with --bin, as in Maelstrom
 ---@field several table<string, string[]>? every text given for each option that `compare` can vary,
 ---   such as --bin and --topology
@@ -121,10 +125,10 @@ end
 -- Parses an option's text, and stores the value in `opts`. For a flag, `text` is nil.
 local function take_option(opts, option, text, command)
   local whole = text
-  if opts.several and option.name == "topology" and text and text:find(",")
+  if command and command.graphs_in and option.name == "topology" and text
     and not system.exists(text) then
-    for name in (text .. ","):gmatch("(.-),") do
-      take_option(opts, option, name, command)
+    for _, name in ipairs(command.graphs_in(text, opts.steps)) do
+      take_option(opts, option, name)
     end
     return
   end
@@ -193,6 +197,9 @@ local function take_word(opts, word, command, bin, has_bin_option)
   elseif word:find("^[%a_][%w_]*=") then
     opts.args[#opts.args + 1] = word
     opts.parameter_count = #opts.args
+    if opts.several then
+      opts.owners[#opts.args] = #opts.several.bin
+    end
   elseif has_bin_option and not opts.several then
     opts.args[#opts.args + 1] = word
     table.insert(opts.notes, ("passing %s to the program"):format(kinds.quote(word)))
@@ -209,24 +216,36 @@ local function take_word(opts, word, command, bin, has_bin_option)
   end
 end
 
--- Takes the nodes from the edge list that --topology names, unless the user has chosen nodes.
-local function take_nodes_of_file(opts, command)
-  local files = lists.filter(opts.several and opts.several.topology or { opts.topology },
-    graph.is_edge_list)
-  if files[1] and not (opts.given.nodes or opts.node_count or opts.live) then
-    local ids = node_ids.of_file(files[1]) or opts.nodes
-    local option, text = graph.nodes_option(ids)
-    take_option(opts, flags_of(command)["--" .. option], text)
-    opts.has_nodes_of_file = true
+-- Parameters usually follow all programs of `compare`, and then apply to all. If one stands between
+-- two programs, each parameter applies only to the program before it.
+local function assign_parameters(opts)
+  local bins, owners, shared = opts.several.bin, opts.owners, {}
+  if not lists.find(sorted.keys(owners), function(at)
+    return owners[at] > 0 and owners[at] < #bins
+  end) then
+    return
   end
+  for at, word in ipairs(opts.args) do
+    if bins[owners[at]] then
+      bins[owners[at]] = bins[owners[at]] .. " " .. kinds.quote(word)
+      opts.parameter_count = opts.parameter_count - 1
+    else
+      table.insert(shared, word)
+    end
+  end
+  opts.args = shared
 end
 
 -- Moves the options that define a run, such as --rate, from `opts` into the description `opts.run`.
 local function describe_run(opts, command)
   maelstrom.join_nodes(opts)
-  take_nodes_of_file(opts, command)
   if not opts.bin and not opts.live and not opts.merge and not opts.help then
     refuse("expected a script, as in %s %s challenges/echo_1.lua", program.sim, command.name)
+  end
+  if opts.several and opts.bin and not opts.merge then
+    assign_parameters(opts)
+    opts.given.bin = command.first_program(opts.several.bin[#opts.several.bin])
+    opts.bin = kinds.command_words(opts.given.bin)
   end
   local args = command.first_arguments and command.first_arguments(opts) or opts.args
   local values, given = { args = args }, {}
@@ -238,10 +257,9 @@ local function describe_run(opts, command)
     opts[key], opts.given[name] = nil, nil
   end
   opts.run = description.new(values, given)
-  -- By default the nodes are numbered from n1. If the user has not chosen the nodes and a fault
-  -- names n0, a later step numbers them from n0 instead, so n0 is accepted here.
-  local may_count = not (given.nodes or given["node-count"])
-  limits.check_named_nodes(opts.run, may_count and append({ "n0" }, opts.run.nodes) or nil)
+  if given.nodes or given["node-count"] then -- otherwise sim.options.resolve chooses the nodes
+    limits.check_named_nodes(opts.run)
+  end
 end
 
 -- Whether an option such as --bin is among the arguments.
@@ -268,7 +286,8 @@ local function parse(args, command, commands)
   local flags = flags_of(command)
   ---@type table<string, any>
   local opts = { args = {}, given = {}, notes = {}, is_neutral = {},
-    several = command.takes_several and { bin = {}, topology = {} } or nil }
+    several = command.takes_several and { bin = {}, topology = {} } or nil,
+    owners = command.takes_several and {} or nil }
   for _, name in ipairs(command.swept or {}) do
     opts.several[name] = {}
   end

@@ -2,6 +2,7 @@
 --- records what a Lua script reads. We cannot see what a compiler or an interpreter reads, so this
 --- module works that out.
 
+local graph = require "sim.graph"
 local inputs = require "hearsay.inputs"
 local lists = require "sim.base.lists"
 local probe = require "sim.program.probe"
@@ -60,7 +61,7 @@ function files.note(opts)
   -- Loading the script in the sandbox records its modules as a side effect.
   local found = opts.program.script and probe(opts.program.script)
   for _, file in ipairs(found and found.graphs.files or {}) do
-    for _, path in ipairs(script_files.places(file.name, file.script)) do
+    for _, path in ipairs(script_files.places(graph.path(file.name), file.script)) do
       inputs.note(path)
     end
   end

@@ -13,10 +13,11 @@ local worlds = require "hearsay.world"
 
 ---@param words string[] the script and its arguments
 ---@param limits string[]? the --max options of ./node and their values
+---@param has_disk boolean? the value of node.has_disk
 ---@return sim.Probe? # nil if the script does not load as a node
 ---@return {why: string, missing: string[]}? # the load error, and the modules that were not found
-return function(words, limits)
-  local is_made, made = pcall(worlds.new, { seed = 1, limits = limits })
+return function(words, limits, has_disk)
+  local is_made, made = pcall(worlds.new, { seed = 1, limits = limits, has_disk = has_disk })
   if not is_made then
     return nil
   end

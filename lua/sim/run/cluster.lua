@@ -55,7 +55,8 @@ end
 --   - contend: whether nodes that are still starting delay the later ones, as processes do
 --   - starts_as_maelstrom: whether `init` has only Maelstrom's fields, also for a script, and a
 --     restarted node then gets the first messages that came while it was down
---   - regions: by id, for a script's graph file or function
+--   - regions: by id, for node.region, and for a script's graph file or function
+--   - files_of_processes: the graph files of the scripts that run as processes
 --   - warn: called with the kind, node and text of each warning, see sim.base.warnings
 --   - on_world: called with the world before it has nodes
 --   - note: called with each incident, see sim.record.incidents
@@ -133,7 +134,9 @@ function cluster.new(options)
     end
     now = start.time
   end
-  self.regions = declared.of(world).is_function and next(options.regions or {}) and options.regions
+  self.regions = next(options.regions or {}) and options.regions or nil
+  self.are_regions_shared = self.regions and not declared.of(world).is_function
+    and world:share_regions(json.encode(self.regions))
   self.graph_files, why = failure.catch(declared.read_files, self, options.regions)
   self.graphs = lists.append({ declared.built_in(self) }, self.graph_files or {})
   return self.graph_files and self, why
@@ -251,6 +254,17 @@ function Cluster:ask_all(body_for, timeout, checks)
   end, timeout + 1, #self.client_nodes)
 end
 
+-- Returns the regions for a node's init. A script in this process looks single regions up in the
+-- world, unless its graph function needs them all. Another program may refuse an unknown field.
+function Cluster:regions_for(id)
+  if self.is_script(id) then
+    return not self.are_regions_shared and self.regions or nil
+  end
+  local group = self.opts.group_of and self.opts.group_of[id]
+  local program = (group and group.opts or self.opts).program
+  return program and program.script and self.regions
+end
+
 -- `all_started_in` is an upper bound of the seconds until the last node gets its init; default 0.
 function Cluster:init_one(id, done, all_started_in, is_restart)
   self.starting = self.starting + 1
@@ -263,7 +277,7 @@ function Cluster:init_one(id, done, all_started_in, is_restart)
     body.all_started_in = all_started_in or 0 -- see node.all_started
     body.is_restart = is_restart -- see hearsay.raft.protocol.log
   end
-  body.regions = self.is_script(id) and self.regions or nil -- see hearsay.gossip.own_graph
+  body.regions = self:regions_for(id)
   body.skips_reloads = self.is_script(id) and self.opts.skips_reloads or nil
   for name, value in pairs(self.servers and self.servers.init_fields[id] or {}) do
     body[name] = value

@@ -1,14 +1,14 @@
 --- Finds the graph that a script chooses for itself (see hearsay.gossip), and warns if a run's
 --- values did not follow that graph or the graph of --topology.
 
-local challenges = require "sim.options.challenges"
 local declared = require "sim.graph.declared"
 local faults = require "sim.nemesis.faults"
 local find_graph_mistake = require "sim.diagnosis.graphs"
 local format = require "sim.base.format"
 local graphs = require "hearsay.internal.graph"
 local lists = require "sim.base.lists"
-local machine = require "hearsay.machine"
+local script_graph = require "sim.program.script_graph"
+local scripts = require "sim.options.scripts"
 local shape = require "sim.spread.shape"
 local topology = require "hearsay.topology"
 local warnings = require "sim.base.warnings"
@@ -55,40 +55,6 @@ function own_topology.record(run, chosen)
   end
 end
 
--- Whether a run has the workload, node count and latency of a challenge. It compares those options
--- instead of looking for --challenge, because the printed command that repeats the run omits that
--- flag.
----@param opts sim.Description
----@return boolean
-local function is_challenge(opts)
-  for _, task in ipairs(challenges.all) do
-    local asked, given = challenges.describe(task).given, opts.given
-    if asked.workload == given.workload and tonumber(asked["node-count"]) == opts.node_count
-      and (not asked.latency or asked.latency == given.latency) then
-      return true
-    end
-  end
-  return false
-end
-
---- Returns the script's graph file if it has link latencies. The runner then restarts the run with
---- that file as --topology. A challenge keeps its own latency, and gets a warning instead.
----@param opts sim.Description
----@param cluster table
----@return string? path
-function own_topology.file_with_latencies(opts, cluster)
-  local file = cluster.graph_files[1]
-  if not (file and file.graph.latencies[1])
-    or machine.stamp(file.path) == machine.stamp(opts.topology) then
-    return nil
-  elseif is_challenge(opts) then
-    cluster.warn(own_topology.LATENCIES, file.name,
-      ("a challenge ignores its latencies, so each link takes %g ms"):format(opts.latency))
-    return nil
-  end
-  return file.path
-end
-
 --- Returns a note if a run has no latency at all, although the links in its graph file have
 --- weights. The user may have meant those as latencies.
 ---@param run sim.Run
@@ -115,19 +81,17 @@ end
 ---@param name string
 ---@return boolean
 local function takes_argument(opts, name)
-  if not opts.engine.is_script or opts.mix then
-    return false
-  end
-  local probed = require "sim.program.probe"({ opts.program.words[1], "topology=" .. name })
-  local chosen = probed and (probed.graphs.files[1] or probed.graphs)
+  local words = not opts.mix and scripts.words(opts)
+  local found = words and script_graph({ words[1], "topology=" .. name }, {})
+  local chosen = found and (found.file or found.declared)
   return chosen and chosen.name == name or false
 end
 
---- Warns that the values travelled along the graph `used`, although --topology asked for `given`.
+-- Warns that the values travelled along the graph `used`, although --topology asked for `given`.
 ---@param run sim.Run
 ---@param given string
 ---@param used string
-function own_topology.warn(run, given, used)
+local function warn(run, given, used)
   local advice = "Do the nodes ignore the topology message?"
   if own_topology.chosen(run) then
     advice = "The script chooses its own topology; " .. (takes_argument(run.opts, given)
@@ -136,6 +100,19 @@ function own_topology.warn(run, given, used)
   warnings.add(run.warnings, own_topology.UNUSED, "--topology " .. given, nil,
     ("the values travelled along %s instead. %s"):format(
       used == "own graph" and "another graph" or used, advice))
+end
+
+--- Warns if the script's graph file has replaced an explicit --topology, or if a challenge ignores
+--- the latencies in that file.
+---@param run sim.Driver
+---@param asked sim.Description the options that the run's layout was read from
+function own_topology.check_file(run, asked)
+  if run.layout.ignores_latencies then
+    warnings.add(run.warnings, own_topology.LATENCIES, run.layout.wanted.script_file.name, nil,
+      ("a challenge ignores its latencies, so each link takes %g ms"):format(asked.latency))
+  elseif asked.given.topology and asked.topology ~= run.opts.topology then
+    warn(run, asked.topology, run.opts.topology)
+  end
 end
 
 --- Warns if a run's values did not travel along the graph of an explicit --topology, or along the
@@ -158,7 +135,7 @@ function own_topology.check(run, chosen)
     return faults.traits(window.fault).erases_memory -- a node that restarts gets no topology
   end)[1]
   if chosen or not has_forgotten then
-    own_topology.warn(run, run.opts.topology, used.name)
+    warn(run, run.opts.topology, used.name)
   end
 end
 

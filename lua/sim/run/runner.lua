@@ -19,6 +19,7 @@ local due_times = require "sim.run.settling.due_times"
 local exit_warnings = require "sim.run.exit_warnings"
 local extension = require "sim.base.extension"
 local failure = require "sim.base.failure"
+local groups = require "sim.options.groups"
 local leniencies = require "sim.run.leniencies"
 local finding = require "sim.verdict.finding"
 local incidents = require "sim.record.incidents"
@@ -45,6 +46,7 @@ local records = require "sim.record"
 local results = require "sim.run.results"
 local run_load = require "sim.run.load"
 local recovery = require "sim.run.recovery"
+local scripts = require "sim.options.scripts"
 local sorted = require "hearsay.sorted"
 local stale = require "sim.services.stale"
 local timers = require "sim.run.recovery.timers"
@@ -201,6 +203,18 @@ local function node_command(opts, folder)
   return require("sim.program.shims").bypass(command, limits.WORDS)
 end
 
+-- Returns the graph files of the scripts that run as processes.
+local function files_of_processes(opts)
+  local files = {}
+  for _, one in ipairs(groups.all(opts)) do
+    local found = not one.engine.is_script and scripts.graph(one)
+    for _, file in ipairs(found and found.declared.files or {}) do
+      table.insert(files, { name = file.name, script = file.script, command = scripts.words(one) })
+    end
+  end
+  return files
+end
+
 local function new_cluster(opts, folder, layout, log, on_world)
   local engine = opts.engine
   local is_beyond_maelstrom = not engine.is_simulated or opts.recovery ~= nil
@@ -212,7 +226,8 @@ local function new_cluster(opts, folder, layout, log, on_world)
     spread = math.min(engine.start_time * #opts.nodes, STARTING_ALL),
     first_delay = engine.first_delay, contend = not engine.is_virtual,
     starts_as_maelstrom = starts_as_maelstrom(opts),
-    lenient = is_beyond_maelstrom, regions = layout.net and layout.net.region_of,
+    lenient = is_beyond_maelstrom, regions = layout:regions(),
+    files_of_processes = files_of_processes(opts),
     warn = function(kind, node, text) warnings.add(log.warnings, kind, node, nil, text) end,
     note = function(incident) incidents.add(log, incident) end, on_world = on_world,
   }, { __index = opts }))
@@ -286,22 +301,14 @@ function runner.run(opts, how)
   if not layout then
     return nil, wrong
   end
-  local log = new_log()
+  local asked, log = opts, new_log()
+  opts = layout.opts
   local folder <close> = data_folder.new()
   local cluster, message = new_cluster(opts, folder, layout, log, how.on_world)
   if not cluster then
     return nil, message
   end
   local world = cluster.world
-  local file = own_topology.file_with_latencies(opts, cluster)
-  if file then
-    local _ <close> = world
-    local run, why = runner.run(description.vary(opts, { topology = file }), how)
-    if run and opts.given.topology then
-      own_topology.warn(run, opts.topology, file)
-    end
-    return run, why
-  end
   local name, unknown = workload_of(opts, layout, world)
   if not name then
     return nil, unknown
@@ -327,6 +334,7 @@ function runner.run(opts, how)
     how.on_start(world, opts, function() return run end)
   end
   run = new_driver(opts, name, rules, layout, cluster, log)
+  own_topology.check_file(run, asked)
   run.without_spread, run.max_wait = how.without_spread, how.max_wait
   run.reads_once = how.reads_once
   if cluster.servers or opts.recovery and opts.engine.is_virtual then

@@ -79,6 +79,26 @@ local function point_to(root, place)
     path, root, why:match("[^:%s][^:]*$")))
 end
 
+--- Writes a file that is not a run into a new folder `ROOT/GROUP/TIME`, and points only
+--- `GROUP/latest` to it. Raises a failure if it cannot.
+---@param root string
+---@param group string
+---@param name string
+---@param text string
+function folder.keep(root, group, name, text)
+  local place = folder.create(root, group, os.date("%Y%m%dT%H%M%S") --[[@as string]])
+  local path = root .. "/" .. place
+  local ok, why = system.write(path .. "/" .. name, text)
+  if not ok then
+    run("rm -rf %s", path)
+    failure.raise(why)
+  end
+  ok, why = run("ln -s %s %s", place:match("[^/]*$"), path .. "/.latest")
+  if not (ok and os.rename(path .. "/.latest", root .. "/" .. group .. "/latest")) then
+    refuse(root .. "/" .. group .. "/latest", why or "it is not a link")
+  end
+end
+
 --- Fills a folder that folder.create made, and points `latest`, `current` and `GROUP/latest` to it.
 -- If it cannot write a file, it removes the folder and raises a failure.
 ---@param root string

@@ -125,6 +125,10 @@ local function upgrade_row(data)
     drop_reply_times(data, "")
     drop_reply_times(data, "fault_")
   end
+  if not data.asked then -- releases up to 0.18.0 stored the cost, but not the limits
+    data.asked, data.has_lost_limits = { cost = data.cost }, data.missed and true
+  end
+  data.program = data.program or data.choice
 end
 
 local UPGRADES = { explore = upgrade_search, compare = upgrade_row }

@@ -83,7 +83,7 @@ local function files_of(opts, given)
   if opts.topology and graph.is_edge_list(opts.topology) then
     files[#files + 1] = opts.topology
   end
-  if opts.network and opts.network:find("%.json$") then
+  if opts.network and not opts.network:find("%.lua$") and system.is_file(opts.network) then
     files[#files + 1] = opts.network
   end
   return files

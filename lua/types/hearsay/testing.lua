@@ -38,11 +38,12 @@ function testing.ids(n) end
 function testing.load(script, options) end
 
 ---@class hearsay.testing.start.options
----@field nodes? integer|string[] (default 1) a list of ids, or how many; at most 100,000, and they must fit in memory
+---@field nodes? integer|string[] (default 1) a list of ids, or how many; at most 100,000, and they must fit in memory. If a graph's file or table names nodes, those are the default
 ---@field args? table the script's arguments: a list of words, or parameters by name
 ---@field topology? string|table|function a graph for a topology message to each node, as --topology sends it. A script that chooses its own graph needs none
+---@field network? string|table regions, latencies and bandwidths: as --network, or the table that its Lua file would return
 ---@field seed? integer (default 1) the same one gives the same run
----@field latency? number (default 0) mean, in milliseconds; 0 counts as 0.2
+---@field latency? number (default 0) mean, in milliseconds; 0 counts as 0.2. The latencies of a network or of a graph file take precedence
 ---@field latency_dist? string (default "constant") `constant`, `uniform` or `exponential`
 ---@field head_of_line? boolean (default false) whether a request waits behind the messages that are under way, as under Maelstrom
 ---@field sync_time? number (default 1) how long a disk sync takes, in milliseconds

@@ -358,6 +358,11 @@ function a_world:link_latency(sender, receiver, latency) end
 ---@return string? # the JSON to send in that field in place of the value; nil if the value cannot be shared
 function a_world:share(field, text) end
 
+---Stores one copy of the nodes' regions, in which all scripts of the world look them up.
+---@param text string a JSON object from each node's id to its region
+---@return boolean # false if it cannot be shared, as when an id needs an escape in JSON
+function a_world:share_regions(text) end
+
 ---Adds a wall, which cuts every link from a set of senders to a set of receivers. Its memory
 ---grows with the number of nodes, not of links.
 ---@param receivers string[]

@@ -37,11 +37,23 @@ class FrontierTest(PageCase):
         self.assertEqual(["too slow", "cheapest"],
                          self.all("#frontier tbody tr", "e.cells[4].textContent"))
 
-    def test_a_point_shows_that_it_misses_a_limit_that_is_on_no_axis(self):
+    def test_it_opens_on_the_limit_that_decided_with_the_worst_seed(self):
+        options = ("challenges/broadcast_3e.lua", "window=0.1,3", "--time-limit", "5", "--seeds", "3")
+        b = self.open(comparison("worst", *options, "--limits", "median=5000,max=1500"))
+        self.assertEqual([], b.complaints())
+        self.assertIn("against max latency", self.label(".picture svg"))
+        worst = self.all("#frontier tbody tr", "e.cells[3].textContent")[0]
+        self.assertIn(worst + " ms", self.text(".compared"))
+        self.assertRegex(self.text(".deciding"), r"(?s)per value.*median ms.*max ms")
+        b = self.open(comparison("bytes", *options, "--limits", "busiest=1"))
+        self.assertEqual([], b.complaints())
+        self.assertIn("against bytes at the busiest node", self.label(".picture svg"))
+
+    def test_a_point_shows_which_limit_it_misses(self):
         b = self.open(comparison("other", "challenges/broadcast_3e.lua", "window=0.1,1", "--time-limit",
                                  "5", "--limits", "median=5000,all=700"))
         self.assertEqual([], b.complaints())
-        self.assertIn("against max latency", self.label(".picture svg"))
+        self.assertIn("against delivery latency", self.label(".picture svg"))
         self.assertEqual([1, 1], [self.count(".picture path.point.over"),
                                   self.count(".picture circle.point")])
         self.assertIn("misses the limit on maximum time to all nodes", self.text(".picture"))
@@ -51,7 +63,7 @@ class FrontierTest(PageCase):
 
     def test_it_begins_with_the_winner_and_the_frontier(self):
         self.open(broadcasts())
-        self.assertRegex(self.text(".verdict"), r"^1 of 3 rows failed\s+broadcast_3e.lua is the cheapest\.$")
+        self.assertRegex(self.text(".verdict"), r"^1 of 3 rows failed\s+broadcast_3e.lua is the cheapest\.\s+One seed")
         self.assertEqual(["heading", "frontier"], self.all("main > section", "e.id")[:2])
         self.assertLess(self.boxes(".compared")[0][3], 500)
 

@@ -23,16 +23,17 @@ local topology_names = require "hearsay.topology.names"
 ---@class hearsay.internal.graph.Host
 ---@field read fun(path: string): string?, string? returns a file's text, or nil and an error
 ---@field run fun(path: string): any runs a Lua file, like dofile
+---@field guard? fun(make: function): function wraps the user's function that builds a graph
 ---@field describe_error? fun(err: any): string the message handler for errors of the user's code
 ---@field seed? integer the seed for random graphs. The default is 1, so that all nodes build the
 ---   same graph
 ---@field regions? table<string, string> the region of each node
 ---@field max_nodes? integer the number of nodes that a graph file may have
----@field parsed? hearsay.internal.graph.Parsed lets the host parse a graph file only once
+---@field parsed? table<string, hearsay.internal.graph.Parsed> by path; lets the host parse a graph
+---   file only once
 
---- The last graph file, and the outcome of parsing it.
+--- A graph file, and the outcome of parsing it.
 ---@class hearsay.internal.graph.Parsed
----@field path? string
 ---@field bytes? string
 ---@field file? hearsay.graph_file.Links
 ---@field why? string
@@ -44,6 +45,35 @@ local graph = {
 }
 
 local DEGREE = 4 -- the degree for topology.random_regular, the same as for the name "random"
+local USUAL_ARGUMENTS = 3 -- a graph function gets the ids, random numbers and the regions
+
+--- Splits the name of a graph file into its path and the parameters of a Lua file, as in
+--- "./hubs.lua" and ":2".
+---@param name string
+---@return string path
+---@return string suffix empty if there are no parameters
+function graph.split(name)
+  local path, suffix = name:match("^(.-%.lua)(:[^/]*)$")
+  return path or name, suffix or ""
+end
+
+--- Whether the name of a graph file is that of a Lua file.
+---@param name string
+---@return boolean
+function graph.is_script(name)
+  return graph.split(name):find("%.lua$") ~= nil
+end
+
+--- Finds a graph file that a script names, and returns its path, followed by its parameters. Raises
+--- a failure if the file cannot be read.
+---@param name string
+---@param script string the script's path
+---@param read_file fun(path: string): string?, string?
+---@return string
+function graph.find(name, script, read_file)
+  local path, suffix = graph.split(name)
+  return require("hearsay.internal.script_files").find(path, script, read_file) .. suffix
+end
 
 ---@param path string
 ---@param host hearsay.internal.graph.Host
@@ -77,13 +107,15 @@ end
 ---@param make function
 ---@param ids string[]
 ---@param host hearsay.internal.graph.Host
+---@param ... any the parameters that follow the name of its file
 ---@return hearsay.internal.graph.Graph
-local function of_function(make, ids, host)
+local function of_function(make, ids, host, ...)
   if graph.name_of(make) then -- a file has returned one of ours, which takes other arguments
     return graph.resolve(make, ids, host)
   end
   local random = require("hearsay.topology.random_graphs").stream(host.seed or 1)
-  local made = call(host, make, lists.append({}, ids), random, host.regions or {})
+  local made = call(host, host.guard and host.guard(make) or make, lists.append({}, ids), random,
+    host.regions or {}, ...)
   failure.need(type(made) == "table",
     "expected its function to return a table of id to a list of ids, not " .. type(made))
   return of_table(made, ids)
@@ -100,15 +132,55 @@ local function run(path, host)
   return made
 end
 
+-- Converts the text after the name of a Lua file, such as ":2:fast", to the values 2 and "fast".
+---@param suffix string
+---@return any[]
+local function parameters_of(suffix)
+  local values, booleans = {}, { ["true"] = true, ["false"] = false }
+  for text in suffix:gmatch(":([^:]*)") do
+    failure.need(text ~= "", "expected a value after each colon, as in mine.lua:2")
+    local value = booleans[text]
+    if value == nil then
+      value = tonumber(text) or text
+    end
+    table.insert(values, value)
+  end
+  return values
+end
+
+-- Builds the graph of a Lua file. A parameter that its function does not take would have no effect,
+-- so it is refused.
+---@param name string
+---@param ids string[]
+---@param host hearsay.internal.graph.Host
+---@return hearsay.internal.graph.Graph
+local function of_script(name, ids, host)
+  local path, suffix = graph.split(name)
+  local values, made = parameters_of(suffix), run(path, host)
+  if values[1] ~= nil then
+    local info = type(made) == "function" and not graph.name_of(made) and debug.getinfo(made, "u")
+    failure.need(info and (info.isvararg or info.nparams >= USUAL_ARGUMENTS + #values),
+      "it does not take that many parameters. They follow the third argument of its function, as "
+      .. "in function(ids, random, regions, hubs)")
+  end
+  if type(made) == "table" then
+    return of_table(made, ids)
+  end
+  return of_function(made, ids, host, table.unpack(values))
+end
+
+--- Reads a text file of any format that hearsay.internal.graph_file knows. Raises a failure if it
+--- is invalid.
 ---@param path string
 ---@param host hearsay.internal.graph.Host
 ---@return hearsay.graph_file.Links
-local function parse(path, host)
-  local bytes, last = read(path, host), host.parsed or {}
-  if last.path ~= path or last.bytes ~= bytes then
+function graph.parse(path, host)
+  local bytes, parsed = read(path, host), host.parsed or {}
+  local last = parsed[path] or {}
+  if last.bytes ~= bytes then
     local graph_file = require "hearsay.internal.graph_file"
     last.file, last.why, last.status = failure.catch(graph_file.parse, path, bytes, host.max_nodes)
-    last.path, last.bytes = path, bytes
+    parsed[path], last.bytes = last, bytes
   end
   return failure.need(last.file, last.why, last.status)
 end
@@ -195,10 +267,10 @@ function graph.resolve(wanted, ids, host)
     return of_table(wanted, ids)
   elseif type(wanted) == "function" then
     return of_function(wanted, ids, host)
-  elseif wanted:find("%.lua$") then
-    return graph.resolve(run(wanted, host), ids, host)
+  elseif graph.is_script(wanted) then
+    return of_script(wanted, ids, host)
   end
-  return of_file(parse(wanted, host), ids)
+  return of_file(graph.parse(wanted, host), ids)
 end
 
 --- Builds the graph that a script has chosen, and makes every link two-way, because policies send
@@ -230,11 +302,11 @@ end
 ---@param host hearsay.internal.graph.Host
 ---@return string[]
 function graph.nodes_in(path, host)
-  if path:find("%.lua$") then
-    local made = run(path, host)
+  if graph.is_script(path) then
+    local made = run((graph.split(path)), host)
     return type(made) == "table" and names.of_table(made) or {}
   end
-  return names.of_file(parse(path, host))
+  return names.of_file(graph.parse(path, host))
 end
 
 --- Returns the centre of a graph that is a star, or nil for any other shape. With two nodes, the

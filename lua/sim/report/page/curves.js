@@ -1,11 +1,12 @@
 // curves.js - a comparison, with a small plot for each figure: curves against the parameter that is
-// swept, or else a line for each row. Points are the means of the seeds, and bars their confidence
-// intervals. sim.compare.page makes the `study`, and sim.compare.statistics its estimates.
+// swept, or else a line for each row. The cost and the figures with limits come first, with the worst
+// seed, since that decides. In the other plots, points are the means of the seeds, and bars their
+// confidence intervals. sim.compare.page makes the `study`, and sim.compare.statistics its estimates.
 
 /**
  * @typedef {{seeds: number, mean: number, ci95?: number, min: number, max: number}} Estimate
  * @typedef {{name: string, about: string, unit?: string, key: string, measure?: string,
- *   is_true?: boolean}} Figure
+ *   is_true?: boolean, isWorst?: boolean}} Figure
  * @typedef {object} Mark one estimate in a plot
  * @property {any} row
  * @property {number} side 0 without faults, 1 under faults
@@ -65,6 +66,16 @@
       ? { seeds, mean: 0, min: 0, max: 0, ci95: seeds > 1 ? 0 : undefined } : undefined;
   }
 
+  /**
+   * Returns the worst seed's value in place of the mean.
+   * @param {any} row @param {number} side @param {Figure} figure @returns {Estimate|undefined}
+   */
+  function worstOf(row, side, figure) {
+    const worst = row.worst[side][figure.name];
+    return worst === undefined ? undefined : { seeds: 1, min: worst, max: worst,
+      ...estimateOf(row.sides[side], figure), mean: worst, ci95: undefined };
+  }
+
   /** @param {number} place of the series @param {number} side */
   const look = (place, side) => `series s${place % COLOURS + 1}${side ? " faulty" : ""}`;
 
@@ -114,7 +125,7 @@
   /** @param {Plot} plot @returns {[any, number[]]} the axis of its figure, and its limits */
   function figureAxis({ marks, figure, study }) {
     const bounds = study.bounds.filter((/** @type {any} */ b) => b.name === figure.name
-      && !marks[0].sample.name).map((/** @type {any} */ b) => b.number);
+      && figure.isWorst).map((/** @type {any} */ b) => b.number);
     const top = figure.unit === "share" ? 1 : Infinity;
     const bottom = marks.some((mark) => mark.estimate.min < 0) ? -Infinity : 0;
     const ends = marks.flatMap(({ estimate: { mean, ci95 = 0 } }) => [mean - ci95, mean + ci95]);
@@ -128,10 +139,6 @@
   /** @param {Mark} mark */
   const isInvalid = ({ row, side }) => row.sides[side].invalid > 0;
 
-  /** The winner of each condition is marked where its cost or a limit is drawn. @param {Plot} plot */
-  const showsBest = ({ marks, figure, study }) => !marks[0].sample.name
-    && [study.cost, ...study.bounds.map((/** @type {any} */ b) => b.name)].includes(figure.name);
-
   /**
    * Draws the marks and what sets some apart: an invalid run, and a winner.
    * @param {any} f @param {Map<Mark, number[]>} places @param {Plot} plot
@@ -139,7 +146,7 @@
   function drawMarks(f, places, plot) {
     places.forEach(([x, y], { row, side, series }) => {
       f.area.append(symbol(plot.series.indexOf(series), side, x, y));
-      if (row.isBest[side] && showsBest(plot)) {
+      if (row.isBest[side] && plot.figure.isWorst) {
         f.area.append(s("circle", { class: "best", cx: x, cy: y, r: 9 }));
       }
       if (row.sides[side].invalid && !plot.marks.every(isInvalid)) {
@@ -229,9 +236,9 @@
     }),
     marks.every(isInvalid) ? h("span", {}, "every point has invalid runs") : marks.some(isInvalid)
       && key([s("path", { class: "invalid", d: "M14 3l6 6m0-6l-6 6" })], "has invalid runs"),
-    study.bounds.some((/** @type {any} */ b) => b.name === figure.name) && !marks[0].sample.name
+    study.bounds.some((/** @type {any} */ b) => b.name === figure.name) && figure.isWorst
       && key([s("path", { class: "limit", d: "M0 6H24" })], "limit"),
-    marks.some(({ row, side }) => row.isBest[side]) && showsBest(plot)
+    marks.some(({ row, side }) => row.isBest[side]) && figure.isWorst
       && key([s("circle", { class: "best", cx: 16, cy: 6, r: 5 })], "cheapest")].filter(Boolean);
   }
 
@@ -250,7 +257,7 @@
         for (const sample of isOfGroups ? all.groups ?? [] : [all]) {
           const group = sample.number === 0 ? "the other nodes" : sample.name;
           const name = [axis && seriesOf(row, axis), group].filter(Boolean).join(": ");
-          const estimate = estimateOf(sample, figure);
+          const estimate = figure.isWorst ? worstOf(row, side, figure) : estimateOf(sample, figure);
           series.add(name);
           if (estimate && sides.includes(side)) {
             marks.push({ row, side, series: name, estimate, sample });
@@ -269,7 +276,7 @@
     const KEYS = ["mean", "median", "p95", "p99", "min", "max", "count", "sum"];
     let figure = first;
     const box = h("div", {});
-    const menu = first.measure !== undefined && h("select", { class: "no-print",
+    const menu = first.measure !== undefined && !first.isWorst && h("select", { class: "no-print",
       "aria-label": `Statistic of ${first.measure}`, onchange: () => {
         const key = menu.value;
         figure = { ...first, key, name: `${first.measure}:${key}`,
@@ -303,12 +310,16 @@
     draw(root, [{ study }]) {
       const VIEWS = [[0], [1], [0, 1]], axes = axesOf(study.rows);
       const view = { axis: axes[0], sides: VIEWS[study.showsFaults ? 2 : 0] };
-      const body = h("div", {});
+      const body = h("div", {}), hasSeeds = study.rows[0].sides[0].seeds > 1;
       /** @type {Figure[]} */
       const ours = study.figures;
       function fill() {
         body.replaceChildren();
-        const shown = [];
+        const shown = [], deciding = h("div", { class: "plots deciding" });
+        body.append(h("h3", {}, "What decides: the worst seed"), deciding);
+        for (const figure of study.deciding) {
+          addPlot(deciding, figure, (one) => plotOf(study, one, view, false));
+        }
         /** @type {[string, Figure[], boolean][]} */
         const parts = [["Your metrics", study.measures, false],
           ["Delivery figures", ours.filter((figure) => figure.is_true), false],
@@ -320,7 +331,7 @@
             estimate.min || estimate.max || figure.measure !== undefined && !isOfGroups));
           if (!figures.length) continue;
           const grid = h("div", { class: "plots" });
-          body.append(h("h3", {}, title), grid);
+          body.append(h("h3", {}, title + (hasSeeds ? ": means" : "")), grid);
           const isAll = (/** @type {Figure} */ figure) => figure.unit === "share"
             && plotFor(figure).marks.every(({ estimate }) => estimate.min === 1);
           figures.filter((figure) => !isAll(figure))

@@ -12,13 +12,14 @@
 //
 // In a comparison, each condition is a group. A point has its `standing` there, as in
 // sim.compare.standings, its `remark`, `why` it has failed, and the names of the figures that have
-// `missed` their limits, which need not be on the axes. A point of several seeds has `errors`:
-// half the confidence interval of each figure. If `hasChoices` is false, the points are the conditions
-// of a single choice, so they have no frontier.
+// `missed` their limits, which need not be on the axes. With `isWorst`, each figure is the worst of
+// several seeds. `other` describes a further figure as `cost` does; the points and the limits then have
+// it under that name. If `hasChoices` is false, the points are the conditions of a single choice, so
+// they have no frontier.
 hearsay.panel({
   name: "frontier", title: "Messages against latency", bare: true,
   draw(root, data, { h, s, frame, powers, responsive, ratio, milliseconds, tip, say, choice, table,
-    onKeys, fitted, inUnit, withInterval, errorBar, placeLabel, figure }) {
+    onKeys, fitted, inUnit, withInterval, placeLabel, figure }) {
     const AXES = { median: "median", most: "max", all: "delivery" };
     const MARKS = { published: "other", variant: "variant", ours: "this" }; // the last is on top
     const order = Object.keys(MARKS);
@@ -28,14 +29,16 @@ hearsay.panel({
     const WIDE = 12; // figures that differ by this factor get a logarithmic axis
     const RING = 11; // the radius of the ring around the best point
 
-    data.forEach(({ title, unit, options, points, limits = [], axis: first, hasChoices = true,
+    data.forEach(({ title, unit, options, points, limits = [], axis: first, hasChoices = true, isWorst, other,
       cost = { name: "messages", about: "messages per operation" } }, number) => {
-      const costText = (p) => p.errors?.servers || cost.name !== "messages"
-        ? withInterval(p.servers, p.errors?.servers, cost.unit) : ratio(p.servers);
+      const costText = (p) => cost.name === "messages" ? ratio(p.servers)
+        : withInterval(p.servers, undefined, cost.unit);
+      const axisName = (name) => name === "other" ? other.about : `${AXES[name]} latency`;
+      const rank = (p) => p[axis] * (axis === "other" && other.isGain ? -1 : 1);
       const cheaper = (a, b) => (a.servers - b.servers) * (cost.isGain ? -1 : 1);
       const telling = (name) => points.filter((p) => p[name] > 0).length;
       let axis = telling("median") >= telling("most") ? "median" : "most";
-      if (telling(first)) axis = first;
+      if (telling(first) || first === "other" && points.some((p) => p.other !== undefined)) axis = first;
       let chosen = null, marks = new Map(); // of the points in the picture
       const isOwn = (p) => p.kind !== "published";
       const isAtlas = points.some((p) => p.broken !== undefined);
@@ -44,10 +47,11 @@ hearsay.panel({
       const missText = (p) => `misses the limit on ${p.missed.join(" and ")}`;
       const isBest = (p) => p.standing === "cheapest";
       const ms = (p, name) => p[name] === undefined ? ""
-        : p.errors?.[name] ? withInterval(p[name], p.errors[name]) : milliseconds(p[name]);
+        : name === "other" ? withInterval(p.other, undefined, other.unit) : milliseconds(p[name]);
 
       const sentence = (p) => [p.name + (p.who ? ` (${p.who})` : ""),
         `${costText(p)} ${cost.about.replace(/^bytes /, "")}`,
+        p.other !== undefined && `${other.about}: ${ms(p, "other")}`,
         p.median !== undefined && `median ${ms(p, "median")} ms`,
         p.most !== undefined && `max ${ms(p, "most")} ms`,
         p.all !== undefined && `all nodes within ${ms(p, "all")} ms`,
@@ -61,7 +65,7 @@ hearsay.panel({
       // The points that no other beats in both figures, the quickest first.
       function frontierOf(list) {
         let best = null;
-        return list.filter(isGood).sort((a, b) => a[axis] - b[axis] || cheaper(a, b))
+        return list.filter(isGood).sort((a, b) => rank(a) - rank(b) || cheaper(a, b))
           .filter((p) => (!best || cheaper(p, best) < 0) && ((best = p), true));
       }
 
@@ -74,15 +78,16 @@ hearsay.panel({
           : [h("span", { class: "no" }, p.verdict), " without faults"];
       };
       const cheapest = [...points].sort((a, b) => isOwn(b) - isOwn(a) || cheaper(a, b));
-      const figures = table(["solution", cost.name,
-        ...axis === "all" ? ["delivery ms", "stable ms"] : ["median ms", "max ms"],
+      const columns = { all: { all: "delivery ms", most: "stable ms" },
+        other: { other: other?.name, most: "max ms" } }[axis] ?? { median: "median ms", most: "max ms" };
+      const figures = table(["solution", cost.name, ...Object.values(columns),
         isAtlas ? "broken by" : "remark"], cheapest.map((p, i) => [
         [h("span", { class: `dot ${isOver(p) ? "over" : isGood(p) ? MARKS[p.kind] : "invalid"}`,
           "aria-hidden": "true" }),
           h("span", { class: "rank", hidden: true }, `${i + 1} `), p.name,
           p.who && h("span", { class: "muted" }, ` (${p.who})`)],
         costText(p),
-        ...(axis === "all" ? ["all", "most"] : ["median", "most"]).map((name) => ms(p, name)),
+        ...Object.keys(columns).map((name) => ms(p, name)),
         verdictCell(p)]),
       `${title}: the runs and then the public solutions, cheapest first`, [0, 4]);
       const rows = new Map([...figures.querySelectorAll("tbody tr")].map((row, i) =>
@@ -128,26 +133,24 @@ hearsay.panel({
         const axisOf = (name, unit) => {
           const known = [...shown, ...limits].map((p) => p[name]).filter((v) => v !== undefined);
           const above = known.filter((v) => v > 0);
-          const ends = shown.flatMap((p) => [-1, 1].map((way) =>
-            p[name] + way * (p.errors?.[name] ?? 0)));
           if (Math.max(...above) / Math.min(...above) >= WIDE && Math.min(...known) >= 0) {
-            return { ...powers([...known, ...ends.filter((v) => v > Math.min(...above) / 2)]),
-              ...unit && { format: inUnit(unit) } };
+            return { ...powers(known), ...unit && { format: inUnit(unit) } };
           }
-          return fitted([...known, ...ends], { unit,
+          return fitted(known, { unit,
             within: [Math.min(...known) < 0 ? -Infinity : 0, unit === "share" ? 1 : Infinity] });
         };
         const f = frame({ width, height, margin: [26, 16, 44, cost.unit ? 64 : 48],
-          x: { ...axisOf(axis), grid: true, ticks: Math.max(5, width / 90) },
+          x: { ...axisOf(axis, axis === "other" ? other.unit : undefined), grid: true,
+            ticks: Math.max(5, width / 90) },
           y: axisOf("servers", cost.unit),
-          label: `${title}: ${cost.about} against ${AXES[axis]} latency. `
+          label: `${title}: ${cost.about} against ${axisName(axis)}. `
             + `Best trade-offs: ${frontierOf(shown).map((p) => sentence(p).slice(0, 4).join(", "))
               .join("; ")}.` });
         const px = (p) => f.x(p[axis]), py = (p) => f.y(p.servers);
         f.back.append(
           s("text", { x: 0, y: 12 }, cost.about),
           s("text", { x: f.right, y: height - 6, "text-anchor": "end" },
-            axis === "all" ? "maximum time to reach every node (ms)"
+            axis === "other" ? other.about : axis === "all" ? "maximum time to reach every node (ms)"
               : `${AXES[axis]} ${hearsay.latencyName(unit)} (ms)`));
         const names = [], edges = []; // boxes around the names of limits, and around lines
         for (const l of limits) {
@@ -219,9 +222,7 @@ hearsay.panel({
           hasNumbers = label(p, String(cheapest.indexOf(p) + 1), 200, [], []) || hasNumbers;
         }
         figures.querySelectorAll(".rank").forEach((rank) => { rank.hidden = !hasNumbers; });
-        f.area.append(...shown.flatMap((p) => [["x", axis], ["y", "servers"]].map(([along, name]) =>
-          errorBar(f, [px(p), py(p)], along, p[name], p.errors?.[name], ""))),
-        ...shown.filter(isBest).map((p) =>
+        f.area.append(...shown.filter(isBest).map((p) =>
           s("circle", { class: "best", cx: px(p), cy: py(p), r: RING })),
         ...labels, ...marks.values());
 
@@ -250,9 +251,10 @@ hearsay.panel({
           !shown.every(isGood) && key("dot invalid",
             isAtlas ? "not valid, even without faults" : "has a failure or a warning"),
           own.length > 1 && key("dash", "best trade-offs (Pareto frontier)"),
-          limits.length > 0 && key("dash limits",
-            shown.some((p) => p.errors?.servers) ? "limits (for the worst seed)" : "limits"),
-          never.length > 0 && h("span", {}, "not drawn, because values missed some nodes: "
+          limits.length > 0 && key("dash limits", "limits"),
+          isWorst && h("span", {}, "each figure is the worst of the seeds"),
+          never.length > 0 && h("span", {}, "not drawn, because "
+            + (axis === "other" ? "that figure is missing: " : "values missed some nodes: ")
             + never.map((p) => p.name).join("; "))] }));
       }
       function leave() {
@@ -260,13 +262,13 @@ hearsay.panel({
         tip.hide();
       }
 
-      const drawable = Object.keys(AXES).filter((name) =>
+      const drawable = ["other", ...Object.keys(AXES)].filter((name) =>
         points.some((p) => p[name] > 0 || p[name] === 0 && p.servers > 0));
       const hasPicture = drawable.length > 0;
       root.append(h("section", { id: `group-${number}`, "aria-label": title },
         h("header", {}, h("h2", {}, title), options && h("p", {}, h("code", {}, options))),
         drawable.length > 1 && choice("Which latency",
-          drawable.map((name) => `${AXES[name]} latency`), drawable.indexOf(axis),
+          drawable.map(axisName), drawable.indexOf(axis),
           (i) => { axis = drawable[i]; redraw(); }),
         h("div", { class: `beside ${hasPicture ? "" : "flat"}` }, hasPicture && picture, figures),
         reasons.length > 0 && h("details", { open: reasons.length <= 4 },

@@ -60,8 +60,10 @@
         h("ul", { class: "facts" },
           summary.facts.map((/** @type {string} */ fact) => h("li", {}, fact))),
         tableOf(summary.table),
-        h("p", { class: "muted" }, study.seeds === 1 ? "With --seeds, the plots get error bars."
-          : "The plots below show the means of the seeds, with 95% confidence intervals."));
+        study ? h("p", { class: "muted" }, study.rows[0].sides[0].seeds === 1
+          ? "With --seeds, the plots get error bars."
+          : "The first plots show the worst seed, and the others means with 95% confidence intervals.")
+          : "");
     },
   });
 })();

@@ -42,8 +42,9 @@ describe("./sim compare", function()
   end)
 
   it("warns once of an odd graph, and of an argument that a script ignores", function()
-    local ran = sh:run("./sim compare challenges/broadcast_3c.lua challenges/broadcast_3a.lua "
-      .. "--seeds 1 --time-limit 2 topology=" .. sh:write("two.lua", 'return { n0 = { "n1" } }'))
+    local ran = sh:run(("./sim compare challenges/broadcast_3c.lua topology=%s "
+      .. "challenges/broadcast_3a.lua window=1 --seeds 1 --time-limit 2")
+      :format(sh:write("two.lua", 'return { n0 = { "n1" } }')))
     assert.matches("^[^\n]*3a.lua does not read its arg[^\n]*\n[^\n]*one%-way[^\n]*\n$", ran.err)
   end)
 

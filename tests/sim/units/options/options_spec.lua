@@ -143,8 +143,9 @@ describe("options", function()
     { { "--faults", "kil:n1@4-5" }, "--faults kil:n1@4-5: did you mean kill?" },
     { { "--faults", "reorder:n1@4-5" },
       "--faults reorder:n1@4-5: reorder does not take nodes: leave them out" },
-    { { "--faults", "kill:n9@4-5" }, "--faults kill:n9@4-5: there is no node n9; expected a node "
-      .. 'such as n0, "leader", a share such as 20%, or a region of --network' },
+    { { "--node-count", "5", "--faults", "kill:n9@4-5" }, "--faults kill:n9@4-5: there is no node "
+      .. 'n9; expected a node such as n0, "leader", a share such as 20%, or a region of '
+      .. "--network" },
     { { "--faults", "kill:n1@4.5" },
       "--faults kill:n1@4.5: the end of the fault is missing; add it as in kill:n1@4.5-9.5" },
     { { "--availability", "2" }, "--availability 2: expected total or a number from 0 to 1" },

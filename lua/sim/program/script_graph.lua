@@ -1,0 +1,42 @@
+--- Finds out which graph a Lua script chooses for itself, before any engine runs it.
+
+local declared = require "sim.graph.declared"
+local escape = require "sim.base.escape"
+local failure = require "sim.base.failure"
+local graphs = require "hearsay.internal.graph"
+local lists = require "sim.base.lists"
+local own = require "cli.program"
+local probe = require "sim.program.probe"
+local sources = require "sim.base.sources"
+local system = require "sim.base.system"
+
+-- Loads a script in a process, and returns what it has declared. core/node/statement.h describes
+-- the records that the process prints.
+---@param words string[]
+---@return sim.graph.Declared?
+local function declared_in_process(words)
+  local command = lists.append(lists.append(assert(own.words("node")), { "--check", "--" }), words)
+  local printed = system.run("HEARSAY_FACTS=1 " .. escape.command(command) .. " </dev/null")
+  local statements = {}
+  for subject, value in (printed or ""):gmatch("\30hearsay: has ([^\31\n]*)\31 = ([^\n]*)") do
+    table.insert(statements, { subject = subject, value = value, node = "n0" })
+  end
+  return printed and declared.read(statements)
+end
+
+--- Loads a script, and returns the graph that it declares. Returns nil if it does not load, which
+--- the run itself reports.
+---@param words string[] the script and its arguments
+---@param how {limits: string[]?, has_disk: boolean?, is_process: boolean?} a script that runs as a
+---   process may need what the sandbox lacks, such as a C module
+---@return sim.graph.OfScript?
+return function(words, how)
+  local probed = probe(words, how.limits, how.has_disk)
+  local found = probed and probed.graphs or how.is_process and declared_in_process(words)
+  if not found then
+    return nil
+  end
+  local file = found.files[1]
+  return { declared = found, nodes = found.nodes, file = file and { name = file.name,
+    path = failure.catch(graphs.find, file.name, file.script, sources.read) } }
+end
