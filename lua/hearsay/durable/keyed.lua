@@ -153,10 +153,17 @@ function Form:rewrite()
   self.must_rewrite = false
 end
 
+-- A full disk has no room for a compaction, but an object that has been emptied needs none.
+---@param self hearsay.durable.keyed.Form
+---@return boolean
+local function frees_full_disk(self)
+  return not gate.has_room() and self.access.keys(self.object)() == nil
+end
+
 function Form:collect()
   if not (self.shelf.is_changed or self.must_rewrite) then
     return false
-  elseif self.must_rewrite then
+  elseif self.must_rewrite or frees_full_disk(self) then
     self:rewrite()
   else
     local place = 0
