@@ -4,6 +4,10 @@
  * sorted, so that equal sets become equal arrays. A key that is not a string becomes its JSON text.
  * A tag such as #jepsen.history.Op is dropped.
  *
+ * In the :value of operations, :a, "a", \a and a must stay apart. The first of them that a text uses
+ * becomes "a", and the others keep their spelling. Keys of maps all become "a", since Maelstrom turns
+ * the strings of JSON objects into keywords.
+ *
  * The reader descends recursively, and builds the values on Lua's stack. It owns no memory, so any
  * function here may raise. It relies on the NUL that ends each Lua string, and refuses a text with
  * any other NUL. */
@@ -22,7 +26,7 @@ enum {
   SLOTS = BATCH + 8      /* the slots of Lua's stack that one level of nesting needs */
 };
 
-enum argument { TEXT = 1, TAKE, REFUSE, SETS };
+enum argument { TEXT = 1, TAKE, REFUSE, SETS, KINDS };
 
 struct reader {
   lua_State *L;
@@ -31,6 +35,7 @@ struct reader {
   const char *counted; /* the position up to which lines have been counted */
   lua_Integer line;    /* the line number at `counted` */
   int key_depth;       /* how many keys of maps enclose `at` */
+  bool is_in_value;    /* whether `at` is in the :value of a top-level map */
 };
 
 /* An item of a set, while the set is being sorted. */
@@ -246,9 +251,31 @@ static void push_map(struct reader *r, int depth)
     push_key(r, depth + 1);
     if (!has_item(r, open, depth))
       refuse(r, place(open), "this map has a key without a value");
+    if (depth == 1)
+      r->is_in_value = strcmp(lua_tostring(r->L, -1), "value") == 0;
     push_form(r, depth + 1);
     lua_rawset(r->L, -3);
   }
+}
+
+/* The top of the stack is the name of a string, keyword, character or symbol. Replaces it by its
+ * spelling in the text if a value of another kind has had that name. */
+static void tell_apart(struct reader *r, struct slice spelling)
+{
+  if (!r->is_in_value || r->key_depth > 0)
+    return;
+  const char first = spelling.data[0];
+  const lua_Integer kind = first == '"' || first == ':' || first == '\\' ? first : '\'';
+  lua_pushvalue(r->L, -1);
+  if (lua_rawget(r->L, KINDS) == LUA_TNIL) {
+    lua_pushvalue(r->L, -2);
+    lua_pushinteger(r->L, kind);
+    lua_rawset(r->L, KINDS);
+  } else if (lua_tointeger(r->L, -1) != kind) {
+    lua_pushfstring(r->L, kind == '"' ? "%c%s\"" : "%c%s", (int)kind, lua_tostring(r->L, -2));
+    lua_replace(r->L, -3);
+  }
+  lua_pop(r->L, 1);
 }
 
 /* Pushes the content of a string that JSON does not allow, such as one with a line break. An
@@ -279,6 +306,7 @@ static void push_string(struct reader *r)
   struct error e;
   if (value_decode(r->L, between(quote, r->at), 0, &e) != 0)
     push_unescaped(r->L, between(quote + 1, r->at - 1));
+  tell_apart(r, between(quote, r->at));
 }
 
 /* Steps over a keyword, symbol, number, tag or character, and returns it. */
@@ -312,6 +340,16 @@ static bool is_ratio_or_address(struct slice word)
          (strncmp(word.data, "0x", 2) == 0 && ends_in_digits(word, 2, hexadecimal));
 }
 
+/* Replaces the zero at the top of the stack. In Clojure, -0 equals 0, and -0.0 equals 0.0. */
+static void drop_sign(lua_State *L, struct slice number)
+{
+  lua_pop(L, 1);
+  if (strspn(number.data, "-0") == number.length)
+    lua_pushinteger(L, 0);
+  else
+    lua_pushnumber(L, 0);
+}
+
 /* Pushes a word that begins as a number does. Apart from a plus sign and the suffixes N and M,
  * numbers are written as in JSON. Ratios and addresses stay text. */
 static void push_number(struct reader *r, struct slice word)
@@ -324,6 +362,41 @@ static void push_number(struct reader *r, struct slice word)
     lua_pushlstring(r->L, word.data, word.length);
   else if (value_decode(r->L, between(from, to), VALUE_WIDE, &e) != 0)
     refuse(r, word, " is not a number");
+  else if (lua_type(r->L, -1) == LUA_TNUMBER && lua_tonumber(r->L, -1) == 0)
+    drop_sign(r->L, between(from, to));
+}
+
+/* Pushes the character that a word such as \A, \newline, \u0041 or \o101 stands for. */
+static void push_character(lua_State *L, struct slice word)
+{
+  static const char *const names[][2] = {{"newline", "\n"},   {"return", "\r"},
+                                         {"space", " "},      {"tab", "\t"},
+                                         {"backspace", "\b"}, {"formfeed", "\f"}};
+  const struct slice name = {word.data + 1, word.length - 1};
+  for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+    if (slice_equal(name, slice_of(names[i][0]))) {
+      lua_pushstring(L, names[i][1]);
+      return;
+    }
+  }
+  if (name.data[0] == 'u' && name.length == 5 && ends_in_digits(name, 1, "0123456789abcdefABCDEF"))
+    lua_pushfstring(L, "%U", strtol(name.data + 1, nullptr, 16));
+  else if (name.data[0] == 'o' && name.length <= 4 && ends_in_digits(name, 1, "01234567"))
+    lua_pushfstring(L, "%U", strtol(name.data + 1, nullptr, 8));
+  else
+    lua_pushlstring(L, name.data, name.length);
+}
+
+/* Pushes a keyword, a character or a symbol. */
+static void push_name(struct reader *r, struct slice word)
+{
+  if (word.data[0] == '\\' && word.length > 1)
+    push_character(r->L, word);
+  else if (word.data[0] == ':' && word.length > 1)
+    lua_pushlstring(r->L, word.data + 1, word.length - 1);
+  else
+    lua_pushlstring(r->L, word.data, word.length);
+  tell_apart(r, word);
 }
 
 /* Most words of a history are short integers without a sign. Pushes the word and returns 1 if it is
@@ -348,16 +421,14 @@ static void push_word(struct reader *r)
   const char first = word.data[0];
   if (push_plain_integer(r->L, word))
     return;
-  if ((first == ':' || first == '\\') && word.length > 1)
-    lua_pushlstring(r->L, word.data + 1, word.length - 1);
-  else if (is_digit(word.data[first == '+' || first == '-']))
+  if (is_digit(word.data[first == '+' || first == '-']))
     push_number(r, word);
   else if (slice_equal(word, slice_of("nil")))
     lua_pushlightuserdata(r->L, nullptr);
   else if (slice_equal(word, slice_of("true")) || slice_equal(word, slice_of("false")))
     lua_pushboolean(r->L, first == 't');
   else
-    lua_pushlstring(r->L, word.data, word.length);
+    push_name(r, word);
 }
 
 static void push_form(struct reader *r, int depth)
@@ -390,6 +461,7 @@ static void take_next(struct reader *r)
   const lua_Integer line = line_at(r, r->at);
   lua_pushvalue(r->L, TAKE);
   push_form(r, 1);
+  r->is_in_value = false;
   lua_pushinteger(r->L, line);
   lua_call(r->L, 2, 0);
 }
@@ -408,6 +480,8 @@ static int each(lua_State *L)
   luaL_checktype(L, TAKE, LUA_TFUNCTION);
   luaL_checktype(L, REFUSE, LUA_TFUNCTION);
   luaL_checktype(L, SETS, LUA_TTABLE);
+  lua_settop(L, SETS);
+  lua_newtable(L); /* KINDS */
   luaL_checkstack(L, (MAX_DEPTH + 2) * SLOTS, nullptr);
   struct reader r = {.L = L, .text = text, .at = text, .counted = text, .line = 1};
   if (strlen(text) < length)

@@ -100,14 +100,22 @@ local function describe_obstacle(ops, obstacle, is_sharp)
   }
 end
 
+-- A write that has ended before the history begins.
+local function first_write(key, initial)
+  return { process = -1, node = "the start", f = "write", value = { key = key, value = initial },
+    outcome = "ok", result = true, invoke_index = -1, complete_index = 0, invoke_us = 0,
+    complete_us = 0 }
+end
+
 -- The operations of each key, and the texts of the keys in the order of their first use.
-local function split(history)
+local function split(history, initial)
   local by_key, keys = {}, {}
   for _, op in ipairs(history) do
     if op.f == "read" or op.f == "write" or op.f == "cas" then
       local key = value.text(fields_of(op).key)
       if not by_key[key] then
         keys[#keys + 1] = key
+        by_key[key] = { initial ~= nil and first_write(fields_of(op).key, initial) or nil }
       end
       lists.add(by_key, key, op)
     end
@@ -182,7 +190,7 @@ end
 -- @tparam {operation,...} history "read" {key}, whose result is a value; "write" {key, value};
 --   "cas" {key, from, to}. Keys and values are any JSON values. A key begins as null
 -- @tparam[opt] table options `search_budget`: configurations for each key, by default
---   linearizable.budget
+--   linearizable.budget; `initial_value`: what each key begins as, in place of null
 -- @treturn table the result:
 --
 --   - `results`: for each key its verdict, op-count, and the number of visited `configurations`
@@ -204,7 +212,8 @@ end
 --     theirs may be the key under another name. It is only a hint, and changes no verdict
 function linearizable.check(history, options)
   local budget = options and options.search_budget or linearizable.budget
-  local by_key, keys = split(history)
+  local initial = options and options.initial_value
+  local by_key, keys = split(history, initial)
   local results, failures, given_up = {}, value.array({}), value.array({})
   local worst, contradictions, contradiction_count = value.array({}), value.array({}), 0
   local null_count, null_read, unknown_field = 0, nil, nil
@@ -226,7 +235,8 @@ function linearizable.check(history, options)
       unknown_field = misnamed_key(ops)
     end
     results[key] = {
-      ["valid?"] = verdict, ["op-count"] = #ops, configurations = configurations,
+      ["valid?"] = verdict, ["op-count"] = #ops - (initial == nil and 0 or 1),
+      configurations = configurations,
     }
     local nulls, first_change = find_null_reads(ops)
     null_count = null_count + #nulls

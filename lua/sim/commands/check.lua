@@ -6,6 +6,7 @@ local clone = require "sim.program.clone"
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
 local header = require "sim.show.header"
+local history_hint = require "sim.store.history_hints"
 local json = require "hearsay.json"
 local keys = require "sim.store.keys"
 local lists = require "sim.base.lists"
@@ -46,6 +47,8 @@ local check = {
       help = "The workload of the history in FILE" },
     { name = "consistency-models", takes = "LIST", values = models.names, many = true,
       shown = "those of the run, or strict-serializable", help = "Consistency of transactions" },
+    { name = "initial-value", takes = "JSON", shown = "none",
+      help = "What each register of the history in FILE starts as" },
     { name = "no-strict", help = "Only warn of bugs that Maelstrom's checker overlooks" },
     { name = "strict", help = "Let those bugs make valid? false, as explore does" },
     { name = "verbose", help = "Print all findings, with all their examples" },
@@ -91,6 +94,9 @@ local function open(opts)
     return run
   end
   local run = failure.need(store.open(folder or path))
+  failure.need(not opts.given["initial-value"],
+    ("--initial-value: %s is a run of Hearsay, whose keys start without a value"):format(path),
+    failure.BAD_OPTIONS)
   failure.need(not opts.workload or opts.workload == run.workload,
     ("-w: %s is a run of %s"):format(path, run.workload), failure.BAD_OPTIONS)
   run.opts = description.vary(run.opts, { ["consistency-models"] = opts.consistency_models,
@@ -108,9 +114,10 @@ local function render(run, comparison, opts)
     page:rule()
   end
   local words = run.command and results.command_words(run, run.opts, run.decision)
+  local hint = not run.store and history_hint(run)
   result.add(page, accounts.with_rerun(accounts.of(run), words),
-    { store = run.store, reserved = 1 })
-  page:paragraph(comparison and "results.json " .. comparison or "")
+    { store = run.store, reserved = hint and 2 or 1 })
+  page:paragraph(comparison and "results.json " .. comparison or hint or "")
   return page:text()
 end
 
@@ -125,8 +132,9 @@ function check.main(opts)
   if not run and mistake then
     return nil, maelstrom_mistake.message(mistake), status
   elseif not run then -- a node that crashes at its start leaves no history
-    return nil, logged[1] and not lone_history.find(folder)
-      and ("%s has no history: %s"):format(folder, logged[1].text) or why, status
+    local cause = is_maelstroms and not lone_history.find(folder)
+      and (logged[1] and logged[1].text or maelstrom_run.why_aborted(folder))
+    return nil, cause and ("%s has no history: %s"):format(folder, cause) or why, status
   end
   local why_unused = opts.consistency_models
     and unused.in_workload("consistency-models", run.workload)

@@ -102,6 +102,7 @@
 ---@field faults sim.Window[]
 ---@field fault_origins table<integer, table> details of each fault, such as the nodes that were
 ---   named for it, by the fault's number
+---@field assumes_models boolean? true if nothing says which consistency a lone history should have
 ---@field has_unknown_faults true? true if the run was read from a history without its faults
 ---@field policy sim.PolicyName
 ---@field findings sim.Finding[] the findings, the most serious first

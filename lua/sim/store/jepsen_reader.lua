@@ -13,6 +13,7 @@ local workloads = require "sim.workloads"
 local jepsen_reader = {}
 
 local IS_TYPE = { invoke = true, ok = true, fail = true, info = true }
+local HAS_STEPS = { txn = true, send = true, poll = true }
 local NAMED = 1000000000 -- named processes get numbers above this offset
 local QUOTED = 40 -- the most characters of a name that an error shows
 local LATEST_NS = 1 << 62
@@ -119,6 +120,16 @@ local function each_in_json(text, take)
   end
 end
 
+-- The step :r of a transaction keeps its spelling if an earlier key or value is "r".
+---@param steps any
+local function restore_steps(steps)
+  for _, step in ipairs(is_list(steps) and steps or {}) do
+    if is_list(step) and type(step[1]) == "string" then
+      step[1] = step[1]:gsub("^:", "")
+    end
+  end
+end
+
 --- Parses a Jepsen history, and pairs each invocation with its completion. For a malformed history
 --- it raises a failure that gives the line.
 ---@param text string
@@ -132,6 +143,9 @@ function jepsen_reader.read(text)
     local process = process_of(entry, line)
     if not process then
       return
+    end
+    if value.is_null(entry.f) or HAS_STEPS[entry.f] then
+      restore_steps(entry.value)
     end
     local op, is_timed = open[process], not value.is_null(entry.time) and entry.time > 0
     events, has_times = events + 1, has_times or is_timed

@@ -133,7 +133,7 @@ local function logged_options(folder)
   return line and { bin = line:match("%-%-bin[ =]+(%S+)"),
     workload = line:match("%s%-w%s+(%S+)") or line:match("%s%-%-workload[ =]+(%S+)"),
     availability = line:match("%-%-availability[ =]+([%w.]+)"),
-    ["consistency-models"] = line:match("%-%-consistency%-models[ =]+([%w,.+-]+)") }
+    ["consistency-models"] = line:match("%-%-consistency%-models[ =]+[\"']*([%w,.+-]+)") }
 end
 
 -- Returns the workload that Maelstrom ran. Other tests of Jepsen may give the same names another
@@ -186,11 +186,19 @@ function lone_history.open(path, given)
     end_us = math.max(end_us, op.complete_us or op.invoke_us)
   end
   opts.nodes, opts.time_limit = nodes_of(history), end_us / 1e6
+  if given["initial-value"] then
+    failure.need(name == "lin-kv", "--initial-value is only for registers, and this is " .. name,
+      failure.BAD_OPTIONS)
+    local typed = given["initial-value"] --[[@as string]]
+    local decoded = value.decode(typed)
+    opts.initial_value = decoded == nil and typed:gsub("^:", "") or decoded
+  end
   opts.no_strict = given["no-strict"] ~= nil
   opts.strict = given.strict ~= nil and not opts.no_strict
   local none = { sent = 0, received = 0 }
   local run = { opts = opts, workload = name, script = path, history = history, faults = {},
     problems = json.array(), warnings = json.array(), counts = { clients = none, servers = none },
+    assumes_models = not (given["consistency-models"] or logged) or nil,
     start_us = 0, duration_us = end_us, has_unknown_faults = true,
     policy = logged and logged.bin and "maelstrom" or "jepsen" }
   local models = assert(name):find("^txn%-") and table.concat(opts.consistency_models, ", ")

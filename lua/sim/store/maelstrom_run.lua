@@ -119,8 +119,9 @@ function maelstrom_run.logged_problems(folder)
       excerpt = lists.map(crashes.excerpt(log) or {}, format.clean) })
   end
   local jepsen_log = system.read(folder .. "/jepsen.log") or ""
-  local bin, why = jepsen_log:match('Cannot run program "([^\n]-)"[^\n]-error=%d+, ([^\n]*)')
+  local bin, why = jepsen_log:match('Cannot run program "([^\n]-)"[^\n]-error[=:] ?%d+,? ([^\n]*)')
   if bin then
+    why = why:match("^%((.*)%)%s*$") or why -- as after "Exec failed, error: 2"
     add("Maelstrom's command", ('Maelstrom could not start "%s": %s%s'):format(bin, why,
       bin:find(" ") and ". It takes --bin as one path, so put arguments after --" or ""), "")
   end
@@ -143,6 +144,18 @@ function maelstrom_run.logged_problems(folder)
     end
   end
   return problems
+end
+
+--- Says why a run has ended before Maelstrom stored a history.
+---@param folder string
+---@return string
+function maelstrom_run.why_aborted(folder)
+  local exception = (system.read_text(folder .. "/jepsen.log") or ""):match(
+    "Test crashed!%s*([^\r\n]+)")
+  if not exception then
+    return "Maelstrom was stopped before the test had ended"
+  end
+  return "Maelstrom's test crashed: " .. format.clean((exception:gsub("^[%w.$]+: ", "")))
 end
 
 -- Our name of the fault that each operation of Maelstrom's nemesis begins or ends.
