@@ -271,6 +271,8 @@ local function of_repository(opts, tasks, folder)
       local entry = entry_of(opts, task, origins.runnable(candidate))
       local topology = stated[candidate] and stated[candidate].topologies[task.name]
       entry.is_guess = not sure[1]
+      entry.has_one_node = lists.contains(challenges.others, task) and stated[candidate]
+        and stated[candidate].is_alone[task.name] or nil
       entry.advice = { topology and topology_advice(entry, topology) }
       if not sure[1] and candidate.challenge ~= task.name then
         lists.append(entry.advice, { candidates_advice(opts, task, best, all) })

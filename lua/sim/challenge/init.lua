@@ -43,6 +43,8 @@ local HEAVY_RATE = 1000
 ---@field flags string[] the options to add to each run, such as --real-time
 ---@field advice sim.Advice[]? commands to suggest if a program from a repository fails or has
 ---   warnings
+---@field has_one_node boolean? true if the task has no official command, and the repository's own
+---   command runs one node
 ---@field is_guess boolean? true if we only guessed that this file of a repository is the program
 ---@field has_fallen_back boolean? true if we switched to real time because of a simulator limit
 
@@ -99,6 +101,10 @@ local grade = {}
 ---@return sim.Description opts
 ---@return string[] notes
 function grade.describe(entry, run_options)
+  if entry.has_one_node then
+    run_options = run_options:gsub("%-%-node%-count %d+", "--node-count 1")
+      :gsub(" %-%-nemesis partition", "")
+  end
   local line = lists.append(kinds.command_words(run_options), entry.flags)
   local opts, why = parser.parse_run(
     lists.append(line, { "--bin", entry.bin, "--", table.unpack(entry.args) }))

@@ -3,6 +3,7 @@
 
 local challenges = require "sim.options.challenges"
 local environments = require "sim.program.environments"
+local languages = require "sim.program.languages"
 local launch = require "sim.program.launch"
 local lists = require "sim.base.lists"
 local projects = require "sim.program.find.projects"
@@ -16,6 +17,7 @@ local variables = require "sim.challenge.variables"
 ---@class sim.Stated what a repository's `maelstrom test` commands say about one program
 ---@field challenges string[]
 ---@field topologies table<string, string> the commands' --topology, by challenge, unless it is grid
+---@field is_alone table<string, boolean> by challenge, whether all its commands run one node
 ---@field file string the file with the first command about the program
 ---@field is_guess boolean true if no command names the program, and it was the only plausible one
 
@@ -204,10 +206,29 @@ local function add(stated, names, found, line)
     if not lists.contains(stated.challenges, name) then
       table.insert(stated.challenges, name)
     end
+    stated.is_alone[name] = stated.is_alone[name] ~= false and line["node-count"] == "1"
     if line.topology and line.topology ~= "grid" and line.topology:find("^%w+$") then
       stated.topologies[name] = stated.topologies[name] or line.topology
     end
   end
+end
+
+-- Reads the commands in the comments of a program's own file. Comments are often copied from
+-- another solution, so they count only against a name that does not fit their workload.
+---@param found sim.Candidate
+---@return sim.Stated?
+local function stated_in_source(found)
+  local stated = { challenges = {}, topologies = {}, is_alone = {}, file = found.path,
+    is_guess = false }
+  local is_script = not found.language and languages.interpreter(tree.extension(found.path))
+  for _, line in ipairs(is_script and lines_of(found.path) or {}) do
+    if line.workload == found.workload then
+      return nil
+    elseif tree.name(line.bin or "") == tree.name(found.path) then
+      add(stated, challenges_of(line), found, line)
+    end
+  end
+  return stated.challenges[1] and stated or nil
 end
 
 --- Returns the challenges of each candidate that some `maelstrom test` command refers to.
@@ -236,11 +257,14 @@ function test_lines.read(folder, candidates)
       end
       for _, found in ipairs(programs) do
         local stated = by_candidate[found]
-          or { challenges = {}, topologies = {}, file = file, is_guess = true }
+          or { challenges = {}, topologies = {}, is_alone = {}, file = file, is_guess = true }
         by_candidate[found], stated.is_guess = stated, stated.is_guess and is_guess
         add(stated, names, found, line)
       end
     end
+  end
+  for _, found in ipairs(candidates) do
+    by_candidate[found] = by_candidate[found] or stated_in_source(found)
   end
   return by_candidate
 end

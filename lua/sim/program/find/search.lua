@@ -7,6 +7,7 @@ local languages = require "sim.program.languages"
 local launch = require "sim.program.launch"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
+local modules = require "sim.program.find.modules"
 local names = require "sim.program.find.names"
 local origins = require "sim.program.find.origins"
 local ours = require "cli.program"
@@ -166,7 +167,11 @@ function search.programs(folder)
       found[#found + 1] = rank and candidate(file, stem(file:sub(#root + 1)), rank)
     end
   end
-  found = lists.filter(found, function(program) return not search.is_our_host(program.path) end)
+  local paths = lists.map(found, function(program) return program.path end)
+  found = lists.filter(found, function(program)
+    return not search.is_our_host(program.path)
+      and not (program.rank == UNMARKED and modules.is_module(program.path, paths, files))
+  end)
   table.sort(found, function(a, b) return a.path < b.path end)
   return origins.prefer_sources(found)
 end

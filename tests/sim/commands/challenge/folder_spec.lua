@@ -37,6 +37,26 @@ describe("./sim challenge in a folder", function()
     assert.equal(1, sim("helper", "challenge 3b broadcast_ok.py --seeds 1").status)
   end)
 
+  it("does not take a module that a program imports for a program", function()
+    os.execute("mkdir -p " .. sh:path("nested/app/handlers"))
+    sh:write("nested/app/echo.py", "import sys\nfrom handlers import broadcast\n"
+      .. shell.read("tests/sim/programs/echo.py"):gsub("^#![^\n]*", ""))
+    sh:write("nested/app/node.py", shell.read("tests/sim/programs/node.py"))
+    sh:write("nested/app/handlers/broadcast.py", "import node\n")
+    local ran = sim("nested", "challenge . --seeds 1")
+    assert.equal(0, ran.status, ran.out)
+    assert.matches("Found no program for 2, 3a", ran.out)
+  end)
+
+  it("follows the command in a program's comment, where its name says something else", function()
+    os.execute("mkdir -p " .. sh:path("comment/txn-6a"))
+    sh:write("comment/txn-6a/main.lua", "-- maelstrom test -w txn-list-append --bin main.lua "
+      .. "--node-count 1\n" .. shell.read("challenges/txn_6a.lua"):gsub("^#![^\n]*\n[^\n]*", ""))
+    local ran = sim("comment", "challenge . --seeds 1")
+    assert.equal(0, ran.status, ran.out)
+    assert.matches("main.lua is for txn%-list%-append", ran.err)
+  end)
+
   it("gives no mark to a guessed script without handlers, unless it has an error", function()
     sim("module", "new echo --solution")
     sh:write("module/broadcast.lua", "return {}")
