@@ -25,6 +25,7 @@ local MAX_PRINTED = 40 -- the most operations that the printed command lists
 local FEW_FAULTS, FEW_OPERATIONS = 4, 4
 local LARGE, VERY_LARGE = 8, 20 -- counts of faults or operations
 local REDRAWS = 2
+local WIDE_LATENCY = 100 -- milliseconds
 local SINGLES_BUDGET = 2 -- the budget for removing single items, as a multiple of the standard
 
 -- Options that a run may not need. Those that affect a run most come first.
@@ -109,6 +110,12 @@ local IF = {
   long_generated_load = function(state)
     return #state.trials.run.history > MAX_PRINTED and not state.trials.best.load
       and not state.trials.best.opts.given.load
+  end,
+  long_without_latency = function(state)
+    local run = state.trials.run
+    return #scenario.load_of(run) > FEW_OPERATIONS and run.opts.latency == 0
+      and run.counts.servers.sent > 0 and not state.limits.given.latency
+      and not state.first.engine.server
   end,
   too_long_to_write = function(state)
     return #state.trials.run.history > MAX_WRITTEN and not state.trials.best.load
@@ -305,6 +312,22 @@ local THOROUGH = all {
   when(IF.clients_may_go, { step(reduce.clients) }),
 }
 
+-- Without latency, a race needs a rare coincidence, which only a long load brings about. With
+-- latency, a few operations may do. The result is kept only if it is smaller.
+---@type sim.Pass
+local function with_latency(state)
+  local trials = state.trials
+  local best, run, size = trials.best, trials.run, size_of(trials)
+  renew_budget(state)
+  if trials:try_seeds(scenario.with_options(best, { latency = WIDE_LATENCY }), 4) then
+    state.generated = nil
+    all { CHEAP, THOROUGH }(state)
+  end
+  if size_of(trials) >= size then
+    trials.best, trials.run = best, run
+  end
+end
+
 local TIMES = all {
   when(IF.retries_pay, { step(reduce.durations) }),
   step(reduce.span),
@@ -331,6 +354,7 @@ return function(trials, limits)
     return ablation.unknown(trials.run)
   end
   THOROUGH(state)
+  when(IF.long_without_latency, { with_latency })(state)
   while true do
     TIMES(state)
     local is_complete = reduce.singles(trials, SINGLES_BUDGET)

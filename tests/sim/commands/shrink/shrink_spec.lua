@@ -34,6 +34,36 @@ describe("./sim shrink", function()
     return found, results
   end
 
+  it("adds latency if a race then needs fewer operations", function()
+    local script = sh:write("clears.lua", [[
+      local node, values, pending = require "hearsay", require("hearsay.seen").new(), {}
+      local function learn(value)
+        for _, id in ipairs(values:add(value) and node.peers or {}) do
+          pending[id] = pending[id] or {}
+          table.insert(pending[id], value)
+        end
+      end
+      node.every(0.2, function()
+        for _, id in ipairs(node.peers) do
+          if pending[id] and node.rpc(id, { type = "gossip", values = pending[id] }) then
+            pending[id] = nil -- also drops the values that have come meanwhile
+          end
+        end
+      end)
+      node.on("gossip", function(msg)
+        values:merge(msg.body.values)
+        return { type = "gossip_ok" }
+      end)
+      node.on("broadcast", function(msg)
+        learn(msg.body.message)
+        return { type = "broadcast_ok" }
+      end)
+      node.on("topology", function() return { type = "topology_ok" } end)
+      node.on("read", function() return { type = "read_ok", messages = values } end)]])
+    local found = shrink(script .. " --node-count 5 --rate 200 --time-limit 20 --seed 1")
+    assert.is_true(found.operations <= 3, found.command)
+  end)
+
   for _, nemesis in ipairs({ "loss", "partition", "duplicate,loss,skew,spike", "kill,pause" }) do
     it("finds less that fails in the same way: " .. nemesis, function()
       local found, results = shrink(FLOOD .. nemesis)
