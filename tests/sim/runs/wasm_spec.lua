@@ -38,6 +38,14 @@ describe("programs in WebAssembly", function()
     assert.equal(first.fingerprint, second.fingerprint)
   end)
 
+  it("run although Hearsay's files lie below a package of ES modules", function()
+    sh:write("esm/package.json", '{ "type": "module" }')
+    local ran = sh:run(("env XDG_CACHE_HOME=%s %s/hearsay test %s --wasm -w broadcast --store %s "
+      .. "--time-limit 2"):format(sh:path("esm"), os.getenv("HEARSAY_BUILD") or "build/cc", gossip,
+      sh:path("store")))
+    assert.equal(0, ran.status, ran.err)
+  end)
+
   it("run the same on one thread and on two, where one engine runs them all", function()
     local command = "./sim explore -w broadcast --seeds 6 --time-limit 5 --node-count 3 --json "
       .. "--without kill --wasm " .. gossip -- it does not sync its file
