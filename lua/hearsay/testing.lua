@@ -46,6 +46,7 @@ local script_files = require "hearsay.internal.script_files"
 local script_graph = require "sim.program.script_graph"
 local sorted = require "hearsay.sorted"
 local spec_failures = require "sim.diagnosis.spec_failures"
+local spec_holds = require "sim.diagnosis.spec_holds"
 local worlds = require "hearsay.world"
 
 local Nodes = {}
@@ -323,6 +324,7 @@ function testing.start(script, options, ...)
     holds = {}, -- by number, the messages that each waits for, in words
     warnings = {}, -- those that were printed
     unread = {}, -- texts of the world's journal
+    was_sent = {}, -- the types of the messages that `journal` has returned
     is_strict = options.strict ~= false,
     on_mistake = fail, -- gets the text of a node's mistake; the console only prints it
     has_warned = {}, checked_bytes = {}, -- of each node's log
@@ -480,6 +482,9 @@ local function catch(self, where, which, src, dest, message_type, ...)
   check_ids(self, where, { src or false, dest or false })
   local number = self.world:hold(src, dest, which, message_type)
   self.holds[number] = ("%s from %s to %s"):format(message_type or "message", src, dest)
+  if message_type then
+    spec_holds.note(self, { where = where, type = message_type, dest = dest })
+  end
   return number
 end
 
@@ -488,7 +493,8 @@ end
 -- @tparam string dest
 -- @tparam[opt] string message_type only a message of this type. If a body has a `kind`, that counts
 --   instead
--- @treturn integer a hold; release it to check that a message was lost
+-- @treturn integer a hold; release it to check that a message was lost. In any case, the test fails
+--   at its end if no node has sent that type and `dest` has no handler for it
 function Nodes:drop(src, dest, message_type, ...)
   return catch(self, "nodes:drop", "drop", src, dest, message_type, ...)
 end
@@ -662,6 +668,7 @@ function Nodes:journal(...)
     if not line:find('"src":"c', 1, true) and not line:find('"dest":"c', 1, true) then
       local entry = assert(json.decode(line))
       local message = entry.message
+      self.was_sent[message.body.kind or message.body.type or ""] = true
       list[#list + 1] = {
         time = (entry.time - self.start_us) / 1e6, event = entry.event,
         src = message.src, dest = message.dest, body = message.body,

@@ -7,13 +7,14 @@ local challenges = require "sim.options.challenges"
 local LOCAL_READS = "that a read returns only the node's own copy, without asking other nodes"
 local PARTITIONS = "no value is lost or duplicated in a run with partitions of up to 15 s. The "
   .. "limits do not apply to that run"
-local COMMITS = "before the final polls, each node lists the offsets that clients have committed, "
-  .. "and both nodes end with the same messages"
-local REPLICAS = "both nodes end with the same data, and the writes of two transactions do not "
-  .. "interleave"
+local COMMITS = "every listed offset was committed, and a node lists the commits that it has "
+  .. "acknowledged"
+local SAME_LOGS = "both nodes end with the same messages, and list the same committed offsets"
+local ISOLATION = "the writes of two transactions do not interleave"
+local REPLICAS = "both nodes end with the same data"
 local LIN_KV = "The nodes may keep their data in [the service `lin-kv`](#the-service-lin-kv)."
 
----@type table<string, {advice: string?, also: string?, unchecked: string?}>
+---@type table<string, {advice: string?, required: string?, also: string?, unchecked: string?}>
 local NOTES = {
   ["3b"] = { unchecked = "that a value spreads within a few seconds, since it only has to be in "
     .. "the final reads; and that messages carry less than the whole set" },
@@ -22,17 +23,16 @@ local NOTES = {
   ["3e"] = { also = PARTITIONS, unchecked = LOCAL_READS },
   ["4"] = { unchecked = "that the nodes are stateless and keep the count in [`seq-kv`](#seq-kv); "
     .. "and that the sum is right within a few seconds, since the final reads come after 10 s" },
-  ["5a"] = { also = "every listed offset was committed, and before the final polls the node "
-    .. "lists the offsets that clients have committed" },
-  ["5b"] = { advice = LIN_KV, also = COMMITS },
-  ["5c"] = { advice = LIN_KV, also = COMMITS,
+  ["5a"] = { required = COMMITS },
+  ["5b"] = { advice = LIN_KV, required = COMMITS, also = SAME_LOGS },
+  ["5c"] = { advice = LIN_KV, required = COMMITS, also = SAME_LOGS,
     unchecked = "that you improve on 5b in messages, failed `cas` requests, latency and "
       .. "availability. The challenge sets no limits for them" },
-  ["6a"] = { also = "the node does not lose a write that it has acknowledged",
+  ["6a"] = { required = "the node does not lose a write that it has acknowledged",
     unchecked = "that each read returns the latest value, which read uncommitted does not demand" },
-  ["6b"] = { also = REPLICAS,
+  ["6b"] = { required = ISOLATION, also = REPLICAS,
     unchecked = "the first of the challenge's two commands, which has no partitions" },
-  ["6c"] = { also = REPLICAS,
+  ["6c"] = { required = ISOLATION, also = REPLICAS,
     unchecked = "reads of aborted writes (G1a), unless your node aborts a transaction. But an "
       .. "abort fails the demand for total availability" },
 }
@@ -48,6 +48,9 @@ return function(name)
     table.insert(paragraphs, ("**Limits:** fewer than %d messages between nodes per operation, a "
       .. "median latency below %d ms, and a maximum below %d ms."):format(limits.servers,
       limits.median, limits.most))
+  end
+  if notes.required then
+    table.insert(paragraphs, ("**Also required:** %s."):format(notes.required))
   end
   if notes.also then
     table.insert(paragraphs,

@@ -46,13 +46,15 @@ local RAISED_IN_WAIT = "nodes:eventually stops at the first error or failed asse
   .. "function. To keep waiting, return false from it; return true when the condition holds"
 
 -- Returns the hints for the test that has just failed.
+---@param is_assertion boolean false for an error in the spec's own code, which no graph explains
 ---@return string[]
-local function hints_of_failure()
+local function hints_of_failure(is_assertion)
   if not latest.nodes then
     return {}
   end
   local hints = spec_failures.script_hints(latest.nodes)
-  local last = latest.raised and RAISED_IN_WAIT or spec_failures.graph_hint(latest.nodes)
+  local last = latest.raised and RAISED_IN_WAIT
+    or is_assertion and spec_failures.graph_hint(latest.nodes) or nil
   return lists.append(hints, { last and format.clean(last) })
 end
 
@@ -83,7 +85,7 @@ function spec_failures.watch(self)
   -- in place of the original. Its second result says whether busted calls the other subscribers.
   for _, channel in ipairs({ { "failure", "it" }, { "error", "it" }, { "error" } }) do
     busted.subscribe(channel, function(element, parent, message, trace)
-      local is_open, hints = pcall(hints_of_failure)
+      local is_open, hints = pcall(hints_of_failure, channel[1] == "failure")
       latest.nodes = nil
       if not (is_open and hints[1] and type(message) == "string") then
         return nil, true

@@ -14,6 +14,7 @@ local sources = require "sim.nemesis.sources"
 ---@class sim.Description
 ---@field workload string? the workload's name or file; if nil, it is inferred from the script
 ---@field bin string[]? the words of --bin
+---@field initial_value any what each register starts as; only `check` sets this
 ---@field args string[] the arguments of the node
 ---@field mix sim.Mixed[]?
 ---@field nodes string[] the ids of the nodes

@@ -38,6 +38,7 @@ local result = {}
 
 local HEADLINE_ROWS = 8
 local WORD = 12 -- the column at which the headline begins after a word
+local STACK_LINES = 2 -- of a stack that does not fit, the heading and one frame are still worth it
 local CAUSE_ROWS = 4 -- a long next command must leave this many rows to the findings
 
 -- Returns the lines of the verdict: its sign, its word, its headline, and what qualifies it.
@@ -93,6 +94,9 @@ local function choose_findings(page, account, form, room, gap)
   for _, item in ipairs(account.items) do
     local is_other = item ~= lead and lists.contains(others, item.symptom)
     local lines = item == lead and leading or is_other and {} or lines_of(item)
+    while item.topic == "stack" and page:rows(lines) > room and #lines > STACK_LINES do
+      shown.is_cut, lines[#lines] = true, nil
+    end
     local rows = item == lead and 0 or page:rows(lines)
     if rows > math.max(room, 0) then
       shown.omitted = shown.omitted + 1

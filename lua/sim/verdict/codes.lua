@@ -192,7 +192,7 @@ return {
     except = { latency = "VALID" },
     meaning = "a node repeats a failing request without a pause" },
   { code = "hung", class = "hang", mark = "DOUBT", traits = { "stall" },
-    except = { latency = "VALID" },
+    except = { calm = "OVERLOOKED", lenient = "DOUBT", latency = "VALID" },
     meaning = "a node stopped answering for good, or never answered while others did" },
   { code = "ignored", class = "hang", mark = "DOUBT",
     meaning = "a node wrote an undeliverable line, so its later output is ignored" },

@@ -43,6 +43,14 @@ local function add_caveat(page)
   end
 end
 
+--- The words that follow the count of lost values, if final reads lack further values. Jepsen
+-- counts a value as lost only if the very last read lacks it.
+function set.also_missed(result)
+  local lost, missed = result["lost-count"], result["missed-count"]
+  return missed and (" (%s of %s miss some node)"):format(format.whole(lost + missed),
+    format.whole(lost + result["stable-count"])) or ""
+end
+
 local words = {
   good = function(result)
     local text = format.count(result["stable-count"], "value")
@@ -62,6 +70,10 @@ local words = {
     if result["lost-count"] > shown then
       page:row("", "All of them: " .. format.list(result.lost, LISTED)
         .. (#result.lost > LISTED and "" or "."))
+    end
+    if result["missed-count"] and not page.is_late then
+      page:row("", ("The final reads at some nodes lack %s more."):format(
+        format.whole(result["missed-count"])))
     end
     add_caveat(page)
   end,

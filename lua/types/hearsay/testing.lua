@@ -111,7 +111,7 @@ function a_nodes:heal() end
 ---@param src string a node or a service
 ---@param dest string
 ---@param message_type? string only a message of this type. If a body has a `kind`, that counts instead
----@return integer # a hold; release it to check that a message was lost
+---@return integer # a hold; release it to check that a message was lost. In any case, the test fails at its end if no node has sent that type and `dest` has no handler for it
 function a_nodes:drop(src, dest, message_type) end
 
 ---Holds the next message on a link back until `release`. Later ones overtake it.

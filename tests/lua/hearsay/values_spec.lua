@@ -222,8 +222,10 @@ end
 local function outcome(code, spoils)
   local nodes = testing.start(SCRIPT:format(spoils, code), { nodes = 3, strict = true })
   nodes:run(5)
-  nodes:drop("n0", "n1", "plum_values") -- so plumtree must send its stored value in a repair
-  nodes:drop("n2", "n1", "plum_values")
+  if code:find("plumtree") then -- so it must send its stored value in a repair
+    nodes:drop("n0", "n1", "plum_values")
+    nodes:drop("n2", "n1", "plum_values")
+  end
   assert(nodes:ask("n0", { type = "use" }, 10))
   nodes:run(15)
   local shown = {}

@@ -35,7 +35,8 @@ function modules.is_module(path, programs, files)
       and tree.is_below(path, tree.parent(other))
   end)
   local text = owner and system.read_text(path)
-  if not text or lists.find(MAIN_GUARDS, function(guard) return text:find(guard, 1, true) end) then
+  if not (owner and text)
+    or lists.find(MAIN_GUARDS, function(guard) return text:find(guard, 1, true) end) then
     return false
   end
   return lists.find(files, function(file)

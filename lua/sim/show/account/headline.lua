@@ -131,8 +131,10 @@ local function invalid(draft)
   local is_set = workloads.get(run.workload).spreads and not extension.is_file(run.workload)
   if is_set and #named == 1 and named[1].code == "history" and not run.stale_reads then
     draft.named[named[1]] = true
-    return ("%s, and %s lost"):format(known.phrase,
-      format.count(named[1].evidence.result["lost-count"], "value was", "values were"))
+    local result = assert(named[1].evidence.result)
+    return ("%s, and %s lost%s"):format(known.phrase,
+      format.count(result["lost-count"], "value was", "values were"),
+      known.found and "" or require("sim.workloads.set").also_missed(result))
   end
   return known.phrase .. "; " .. name(draft, named)
 end

@@ -55,7 +55,7 @@ function nodes.hung(found, judged)
   end
   for i, of in ipairs({ table.unpack(stopped, 1, SILENCES) }) do
     rows[i] = row(i == 1 and "Stopped" or "", severity,
-      ("%s last answered at %s. %s later requests timed out, starting with a %s at %s."):format(
+      ("%s last answered at %s. %s later requests timed out, starting with the %s at %s."):format(
         of.node, format.seconds(of.last_us * 1000), format.whole(of.count),
         workloads.message(run.workload, of.first.f), format.seconds(of.first.invoke_us * 1000)),
       { kind = "silence", log = ("node-logs/%s.log"):format(of.node),

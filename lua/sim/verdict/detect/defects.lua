@@ -76,6 +76,19 @@ local OF_INCIDENTS = {
   end,
 }
 
+-- Returns the function that proves what sim.checkers.linearizable overlooks, if a user's workload
+-- returns that checker's result. Any other operation, such as a delete, could explain a null.
+---@param run sim.Run
+---@param result table
+---@return function?
+local function register_defects(run, result)
+  local function is_unknown(op)
+    return op.f ~= "write" and op.f ~= "cas" and op.f ~= "read"
+  end
+  return result["contradiction-count"] and not lists.find(run.history, is_unknown)
+    and workloads.get("lin-kv").defects or nil
+end
+
 ---@param proof sim.Proof
 ---@param result table
 ---@param report sim.Report
@@ -96,7 +109,7 @@ local function find_in_history(proof, result, report)
       proof:defect("workload", anomalies(wrong))
     end
   end
-  local prove = workloads.get(name).defects
+  local prove = workloads.get(name).defects or register_defects(proof.run, result)
   -- a custom workload may copy our `defects` but use another checker, so the call may raise
   if prove and extension.is_file(name) then
     local is_done, why = pcall(prove, result, proof)

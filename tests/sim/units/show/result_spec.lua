@@ -49,6 +49,15 @@ describe("a finding that does not fit", function()
       .. "finding.\n Next:  ./sim shrink mine.lua\n", (render(account, {})), 1, true)
   end)
 
+  it("keeps its first frames if it is a stack", function()
+    local stack = { topic = "stack", rows = {}, lines = { "n0 has crashed:" } }
+    for frame = 0, 40 do
+      table.insert(stack.lines, ("  #%d main"):format(frame))
+    end
+    local text = render(failure(items.new("wrong result", "Wrong", "the first"), stack), {})
+    assert.matches("has crashed:.*#0 main.*#9 main.*Add %-%-verbose to see the rest", text)
+  end)
+
   it("is shown whole by --verbose", function()
     assert.matches("Wrong: the first\n Long: word.* end\n Short: the last\n\n Next:",
       (render(account, {}, { is_verbose = true })))
