@@ -3,6 +3,7 @@
 -- this). The state machine, the status and the guards themselves also use the fields.
 
 local checkpoints = require "hearsay.raft.guards.checkpoints"
+local cluster = require "hearsay.internal.cluster"
 local comparison = require "hearsay.raft.guards.comparison"
 local history = require "hearsay.raft.guards.history"
 local node = require "hearsay"
@@ -26,6 +27,7 @@ local versions = require "hearsay.raft.guards.versions"
 ---@field succession? raft.Succession Keeps a changed script from serving what it has replayed after
 ---  a crash, if the server is durable.
 ---@field private machine raft.Machine
+---@field stranger? string Why this server must not join its peers. The text continues "this node".
 local Guards = {}
 Guards.__index = Guards
 
@@ -72,6 +74,31 @@ function Guards:take_part()
   end
 end
 
+--- Keeps a joining server from serving while a peer runs another service.
+---@param replies table<string, {service: string?, term: integer}> the peers' replies to its survey
+function Guards:check_services(replies)
+  local server = self.machine.server
+  local name = server.options.name
+  self.stranger = nil
+  for _, id in ipairs(name and cluster.peers or {}) do
+    local theirs = replies[id].service
+    if theirs and theirs ~= name then
+      self.stranger = ("runs the service %q, but %s runs %q. Give all nodes the same script, and "
+        .. "each service its own --cluster"):format(name, id, theirs)
+      if self.history and replies[id].term > 0 and not server.log.is_copy then
+        service.hand_over(server.log, theirs) -- the leader's entries reach this new log in any case
+      end
+      return
+    end
+  end
+end
+
+--- Whether the last `check_services` has found a peer of another service.
+---@return boolean
+function Guards:is_stranger()
+  return self.stranger ~= nil
+end
+
 --- Call this once the log has a leader's snapshot, and the machine has begun to load it.
 function Guards:after_install()
   self.verdict:after_install()
@@ -90,7 +117,8 @@ end
 --- Why the guards keep this server from serving, if they do. The text continues "this node".
 ---@return string?
 function Guards:why_unavailable()
-  return self.succession and self.succession:why_unavailable() or self.verdict:why_unavailable()
+  return self.stranger or self.succession and self.succession:why_unavailable()
+    or self.verdict:why_unavailable()
 end
 
 --- The log calls this before the leader's entries or snapshot replace the entries after an index.

@@ -47,4 +47,13 @@ function service.claim(log, history, name)
   end
 end
 
+--- Records that the log has the data of another service than the one that has claimed it.
+---@param log raft.Log the log of a durable server
+---@param name string
+function service.hand_over(log, name)
+  if (read(log) or {}).name ~= name then
+    log:replace(KEY, { name = name })
+  end
+end
+
 return service

@@ -34,7 +34,8 @@ local POLL = 0.005 -- seconds between two checks while a request waits for the l
 ---@class raft.LastRun
 ---@field code string The hash of the script without its comments.
 ---@field version integer The script's version.
----@field has_stopped? true The server was told to stop, and has tried to take its checkpoint.
+---@field stopped_at? integer The server was told to stop, and has tried to take a checkpoint after
+---  this entry. It may have taken later entries, for example from a leader that then crashed.
 
 ---@class raft.Succession
 ---@field server raft.Server
@@ -50,13 +51,14 @@ Succession.__index = Succession
 
 local succession = {}
 
--- Whether an entry after the snapshot changes the state. An entry without a command does so if a
--- scheduled operation is due at its time.
+-- Whether an entry after the snapshot and after `from` changes the state. An entry without a
+-- command does so if a scheduled operation is due at its time.
 ---@param log raft.Log
+---@param from integer
 ---@return boolean
-local function has_changes(log)
+local function has_changes(log, from)
   local due_us = snapshot_text.first_due_us(log) or math.huge
-  for index = log.snapshot.index + 1, log:last() do
+  for index = math.max(log.snapshot.index, from) + 1, log:last() do
     host.next_slice()
     if codec.origin(log:entry_at(index)) or log:time_at(index) >= due_us then
       return true
@@ -85,9 +87,9 @@ function succession.read(server, data_version)
   local last = offset and journal:entries(KEY, offset, 1)[1][2] --[[@as raft.LastRun?]]
   local own = { code = script_hash.running_code(), version = server.options.version or 0 }
   local is_same_code = last ~= nil and last.code == own.code
-  local needs_same_code = last and not last.has_stopped
-    and math.max(last.version, own.version) <= data_version
-  local unsaved_to = needs_same_code and has_changes(log) and log:last() or 0
+  local needs_same_code = last and math.max(last.version, own.version) <= data_version
+  local unsaved_to = needs_same_code and has_changes(log, assert(last).stopped_at or 0)
+    and log:last() or 0
   return setmetatable({ server = server, own = own, data_version = data_version,
     is_stored = is_same_code and json.encode(last, true) == json.encode(own, true),
     is_same_code = is_same_code, unsaved_to = unsaved_to,
@@ -151,7 +153,8 @@ end
 function Succession:note_stop()
   local server, own = self.server, self.own
   if not self.is_waiting and server.machine.applied >= self.unsaved_to then
-    server.log:replace(KEY, { code = own.code, version = own.version, has_stopped = true })
+    server.log:replace(KEY, { code = own.code, version = own.version,
+      stopped_at = server.machine.applied })
     server.status:try_sync()
   end
 end

@@ -16,7 +16,8 @@
 --
 -- The messages. In a survey, the joining server sends raft_survey to every other server, and
 -- retries until all have answered. Each reply, raft_surveyed, has the sender's term, the position
--- of its last entry, and `is_whole`, which is false if the sender has lost its log too.
+-- of its last entry, and `is_whole`, which is false if the sender has lost its log too. It also
+-- names the sender's service. A server neither joins the group of another service, nor serves.
 --
 -- - For rule 1: a candidate that got the forgotten vote still has that term, or a later one. So the
 --   server adopts the highest term in the replies, and records a vote for itself, which keeps it
@@ -115,7 +116,7 @@ function rejoin.start(server, guards)
     local log = server.log
     local reply = { type = "raft_surveyed", term = server.term, is_whole = is_whole(self),
       last = { term = log:term_at(log:last()), index = log:last() },
-      script_version = server.options.version }
+      script_version = server.options.version, service = server.options.name }
     if not server.status:try_sync() then
       return nil, errors.new("crash", tostring(log.failure))
     end
@@ -202,6 +203,7 @@ local function survey(self)
   if not is_whole(self) then
     table.insert(found.incomplete, self.server.id)
   end
+  self.guards:check_services(replies)
   for _, id in ipairs(cluster.peers) do
     local reply = replies[id]
     self.guards:note_peer_version(reply.script_version or 0)
@@ -243,6 +245,11 @@ local function join(self)
   self.is_asking = true
   local server, began = self.server, node.now()
   local found = survey(self)
+  while self.guards:is_stranger() do
+    server.status:check_service()
+    node.sleep(server.options.election)
+    found = survey(self)
+  end
   if found.term > 0 then
     found = survey(self)
   end

@@ -143,8 +143,9 @@ describe("invariant 18: a Raft server", function()
     host:note_stop()
     assert.equal(0, host.disk.unsynced)
     host:part(5, bench.snapshot_text({}))
-    host:append({ prev_index = 5, prev_term = 1, entries = bench.entries(1, 6, 6) })
     assert.is_false(waits(start(host, "new")))
+    host:append({ prev_index = 5, prev_term = 1, entries = bench.entries(1, 6, 6) })
+    assert.is_true(waits(start(host, "new"))) -- the leader may have acknowledged that entry
   end)
 
   it("forgets a stop when it starts again", function()
