@@ -47,6 +47,14 @@ static void report_memory(struct vitals *v)
   v->refusals = n->intake.refusals;
 }
 
+static void report_tasks(struct vitals *v)
+{
+  const bool has_all = v->node->busy_count >= v->node->limits.tasks;
+  if (has_all != v->has_all_tasks)
+    state(v, "too many tasks", has_all);
+  v->has_all_tasks = has_all;
+}
+
 void vitals_report(struct vitals *v)
 {
   if (v->node->now_us < v->next_look_us)
@@ -54,4 +62,5 @@ void vitals_report(struct vitals *v)
   v->next_look_us = v->node->now_us + SECOND_US;
   report_sync(v);
   report_memory(v);
+  report_tasks(v);
 }

@@ -18,6 +18,7 @@ struct vitals {
   int64_t next_look_us;
   int64_t sync_seconds; /* as last reported */
   bool is_memory_full;  /* as last reported */
+  bool has_all_tasks;   /* as last reported: whether it is at --max-tasks */
   uint64_t refusals;    /* of the node's intake, at the last look */
 };
 

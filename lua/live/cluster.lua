@@ -202,14 +202,14 @@ local function publish(self, dest, line, body)
 end
 
 --- What to do about a reply that is too long.
-cluster.LONG_REPLY_REMEDY = "Raise max_payload in nats.conf, or let the script return less at once"
+cluster.LONG_REMEDY = "Raise max_payload in nats.conf, or let the script send less at once"
 
 --- Returns the body of the error that replaces a reply which is too long.
 -- @tparam string why the reply's length and the limit
 -- @treturn table
 function cluster.long_reply_error(why)
   return errors.body(errors.new("crash",
-    ("the reply is too long: %s. %s"):format(why, cluster.LONG_REPLY_REMEDY)))
+    ("the reply is too long: %s. %s"):format(why, cluster.LONG_REMEDY)))
 end
 
 -- The error that stands for a reply which is too long; nil if the body is not a reply.
@@ -234,7 +234,7 @@ end
 -- @treturn[1] boolean true
 -- @treturn[2] nil
 -- @treturn[2] string why it is dropped
--- @treturn[2] boolean whether it is a reply that is too long
+-- @treturn[2] boolean whether it is too long
 function Cluster:send(dest, line, body)
   local ok, why, is_too_long = publish(self, dest, line, body)
   local err = is_too_long and error_for(body, why)
@@ -242,7 +242,7 @@ function Cluster:send(dest, line, body)
     publish(self, dest, json.encode({ src = live.envelope(line), dest = dest, body = err }),
       json.encode(err))
   end
-  return ok, why, err and true or false
+  return ok, why, is_too_long
 end
 
 --- Sends a request and waits for the reply.

@@ -74,13 +74,20 @@ local function problems_of(node, by_id)
     table.insert(problems, ("%s has waited %d s for a sync: check its disk")
       :format(id, node.sync_age_seconds))
   end
-  if node.strangers and node.strangers[1] then
-    table.insert(problems, ("%s has no handler for the messages of %s: give them the same script, "
-      .. "and each service its own --cluster"):format(id, table.concat(node.strangers, " ")))
+  if node.has_too_many_tasks then
+    table.insert(problems, id .. " refuses requests, since too many wait: give their handlers a "
+      .. "time-out, or raise --max-tasks")
   end
-  if node.long_reply_bytes then
-    table.insert(problems, ("%s could not send a reply of %d bytes, which is too long for NATS. %s")
-      :format(id, node.long_reply_bytes, clusters.LONG_REPLY_REMEDY))
+  local strangers = lists.filter(node.strangers or {}, function(peer)
+    return (by_id[peer] or {}).script ~= node.script -- a script may ignore a message of its own
+  end)
+  if strangers[1] then
+    table.insert(problems, ("%s has no handler for the messages of %s: give them the same script, "
+      .. "and each service its own --cluster"):format(id, table.concat(strangers, " ")))
+  end
+  if node.long_message_bytes then
+    table.insert(problems, ("%s could not send a message of %d bytes, too long for NATS. %s")
+      :format(id, node.long_message_bytes, clusters.LONG_REMEDY))
   end
   return lists.append(problems, { hearing_problem(node, by_id) })
 end
@@ -149,6 +156,20 @@ local function graph_problem(nodes)
   return graphs and ("the nodes have built different graphs: %s. %s"):format(graphs, remedy)
 end
 
+-- Returns a problem if only some of the programs that are no scripts get the topology message.
+---@param nodes table[]
+---@return string?
+local function missing_topology(nodes)
+  local programs = lists.filter(nodes, function(node)
+    return node.is_ready and node.script_errors == nil
+  end)
+  local without = lists.map(programs, function(node)
+    return not node.graph and node.node_id or nil
+  end)
+  return without[1] and #without < #programs
+    and "--topology is missing on " .. table.concat(without, " ") or nil
+end
+
 -- Detects that the machines were started with mixed-up ids: every node has started empty, beside
 -- data that no node uses. If only some nodes have, we report nothing, since they may be
 -- replacements on machines that had another id before.
@@ -205,6 +226,7 @@ function health.judge(facts)
   end
   lists.append(problems, { wrong_ids(nodes, by_id) })
   lists.append(problems, { graph_problem(nodes) })
+  lists.append(problems, { missing_topology(nodes) })
   lists.append(problems, { unsynced_problem(nodes) })
   lists.append(problems, { facts.store_problem })
   lists.append(problems, facts.probe_problems or {})

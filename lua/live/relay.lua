@@ -28,7 +28,7 @@ local services = require "sim.services"
 local standby = require "live.standby"
 
 local UNSENT_BYTES = 32 << 20 -- clients are refused while more than this waits to be sent to NATS
-local LONG_REPLY_SECONDS = 60 -- the time for which the status shows a reply that was too long
+local LONG_SECONDS = 60 -- the time for which the status shows a message that was too long
 local NOT_CHECKED = "the node has not yet checked that it still has its id"
 local NO_MESSAGE = "it is not a message, and has no inbox for a reply"
 
@@ -44,7 +44,7 @@ local NO_MESSAGE = "it is not a message, and has no inbox for a reply"
 ---@field any_subject string the subject of requests that any ready node may serve
 ---@field takes_any boolean whether the host is subscribed to `any_subject`
 ---@field standby live.Standby
----@field long_reply? {bytes: integer, at: number} the latest reply that NATS could not carry
+---@field long_line? {bytes: integer, at: number} the latest message that NATS could not carry
 local Relay = {}
 Relay.__index = Relay
 
@@ -95,22 +95,22 @@ end
 ---@param body string
 ---@return boolean? ok
 function Relay:send(dest, line, body)
-  local ok, why, is_long_reply = self.cluster:send(dest, line, body)
+  local ok, why, is_too_long = self.cluster:send(dest, line, body)
   if not ok then
     self.drops:add(dest, why)
   end
-  if is_long_reply then
-    self.long_reply = { bytes = #line, at = machine.now() }
+  if is_too_long then
+    self.long_line = { bytes = #line, at = machine.now() }
   end
   return ok
 end
 
---- Returns the length of a recent reply that NATS could not carry, unless it could carry it now.
+--- Returns the length of a recent message that NATS could not carry, unless it could carry it now.
 ---@return integer?
-function Relay:long_reply_bytes()
-  local reply = self.long_reply
-  return reply and machine.now() < reply.at + LONG_REPLY_SECONDS
-    and reply.bytes > self.cluster.connection:max_payload() and reply.bytes or nil
+function Relay:long_message_bytes()
+  local long = self.long_line
+  return long and machine.now() < long.at + LONG_SECONDS
+    and long.bytes > self.cluster.connection:max_payload() and long.bytes or nil
 end
 
 --- Sends a message that comes from the host itself, and not from its program.
@@ -357,8 +357,8 @@ function Relay:take_long_line(head, tail, length)
   local why = ("%d bytes are more than the server allows: max_payload is %d"):format(length,
     self.cluster.connection:max_payload())
   self.drops:add(dest or "an unknown receiver", why)
+  self.long_line = { bytes = length, at = machine.now() }
   if dest and self.host.lease.is_valid and (request or clusters.is_client(dest)) then
-    self.long_reply = { bytes = length, at = machine.now() }
     local answer = clusters.long_reply_error(why)
     answer.in_reply_to = math.tointeger(tonumber(request or "1"))
     self:send_own(dest, answer)

@@ -8,6 +8,7 @@ local POKE = 2 -- seconds between two pokes
 ---@field next_poke number
 ---@field sync_age_seconds? integer how long the oldest unfinished sync has lasted; 0 without one
 ---@field is_memory_full? boolean whether the node refuses new data for lack of memory
+---@field has_too_many_tasks? boolean whether it refuses requests for lack of coroutines
 local Vitals = {}
 Vitals.__index = Vitals
 
@@ -28,6 +29,8 @@ function Vitals:take(subject, value)
     self.sync_age_seconds = math.tointeger(tonumber(value))
   elseif subject == "full memory" then
     self.is_memory_full = value == "1"
+  elseif subject == "too many tasks" then
+    self.has_too_many_tasks = value == "1" or nil
   end
 end
 

@@ -53,6 +53,30 @@ describe("the status of ./live", function()
     await_health(cluster)
   end)
 
+  it("shows a node whose counter is of another type than its peer's", function()
+    local COUNTER = machines.NODE .. " " .. sh.root .. "/challenges/g_counter_4.lua"
+    local cluster = machines.cluster("types", { program = COUNTER, nodes = 2 })
+    cluster:boot("a", "--id n0")
+    cluster.program = COUNTER .. " negative=true"
+    cluster:boot("b", "--id n1")
+    cluster:insist("n0", { type = "add", delta = 1 })
+    await_status(cluster, "not healthy:.*n1 reports: it cannot merge the state of n0")
+  end)
+
+  it("shows a node whose requests have taken all tasks", function()
+    local cluster = machines.cluster("tasks", { nodes = 1,
+      program = machines.NODE .. " --max-tasks 20 " .. sh:write("leak.lua", [[
+        local node = require "hearsay"
+        node.on("leak", function()
+          while pcall(node.spawn, node.sleep, 6) do end
+          node.sleep(6)
+        end)]]) })
+    cluster:boot("a"):said(" runs\n")
+    cluster:live([[ask --timeout 0.2 n0 '{"type": "leak"}']])
+    await_status(cluster, "n0 refuses requests, since too many wait")
+    await_health(cluster)
+  end)
+
   it("shows a read that has outgrown the largest message", function()
     local cluster = machines.cluster("long", { program = machines.durable("broadcast_3e"),
       nodes = 1, server = "-js -sd " .. sh:path("long/js") .. " -c "
@@ -62,7 +86,7 @@ describe("the status of ./live", function()
       cluster:insist("n0", { type = "broadcast", message = i .. ("x"):rep(5000) })
     end
     assert.matches("Raise max_payload", cluster:ask("n0", { type = "read" }).text)
-    await_status(cluster, "not healthy:\n  n0 could not send a reply of 10%d+ bytes.*max_payload")
+    await_status(cluster, "not healthy:\n  n0 could not send a message of 10%d+ bytes.*max_payload")
   end)
 
   it("shows before the first write that the services would refuse it", function()

@@ -11,6 +11,7 @@
 local delta = require "hearsay.crdt.delta"
 local errors = require "hearsay.errors"
 local flow = require "hearsay.flow"
+local host = require "hearsay.host"
 local json = require "hearsay.json"
 local node = require "hearsay"
 local own = require "hearsay.internal.own"
@@ -25,6 +26,7 @@ local EMPTY = { name = 0, text = "" }
 ---@field id string
 ---@field is_link boolean whether we send our changes to this peer without being asked
 ---@field known? string the last state that we received from the peer
+---@field is_misfit? boolean whether the replica has refused the peer's last state
 ---@field is_owed? boolean whether the peer is waiting for our answer
 ---@field sent? string the last state that we sent to the peer
 ---@field sent_in? integer the number of the gossip window in which we last sent our state to the
@@ -45,6 +47,17 @@ States.__index = States
 
 local states = {}
 
+-- Tells a live host whether the replica refuses a peer's state, since the two then never agree.
+---@param self hearsay.crdt.states.States
+---@param peer hearsay.crdt.states.Peer
+---@param is_misfit boolean
+local function report_misfit(self, peer, is_misfit)
+  peer.is_misfit = is_misfit or nil
+  host.report_serving(("%s from %s"):format(self.name, peer.id), is_misfit
+    and ("true it cannot merge the state of %s. Give both the same script and parameters")
+      :format(peer.id) or "true")
+end
+
 -- Merges a peer's state into the replica, and records that state and whether we owe an answer.
 ---@param self hearsay.crdt.states.States
 ---@param peer hearsay.crdt.states.Peer
@@ -53,6 +66,9 @@ local states = {}
 ---@return nil, table? # the error of a malformed state
 local function merge(self, peer, state, is_settled)
   local is_changed, err = replicas.merge_stored(self.replica, state)
+  if host.is_live and (err or peer.is_misfit) then
+    report_misfit(self, peer, err ~= nil)
+  end
   if is_changed == nil then
     return nil, err
   end

@@ -20,6 +20,19 @@ describe("the health of a live cluster", function()
       is_memory_full = false } }).is_healthy)
   end)
 
+  it("is bad at the limit of tasks, and if --topology is missing on one program", function()
+    assert.matches("^n1 refuses requests",
+      judge({ n1 = { has_too_many_tasks = true } }).problems[1])
+    assert.same({ "--topology is missing on n2" },
+      judge({ n0 = { graph = "total" }, n1 = { graph = "total" } }).problems)
+  end)
+
+  it("takes a peer for a stranger only if it runs another script", function()
+    local n0 = { script = "a", strangers = { "n1" } }
+    assert.is_true(judge({ n0 = n0, n1 = { script = "a" } }).is_healthy)
+    assert.is_false(judge({ n0 = n0, n1 = { script = "b" } }).is_healthy)
+  end)
+
   it("names both ends of a cut link", function()
     local problems = judge({ n1 = { unheard = { "n2" } }, n2 = { unheard = { "n1" } } }).problems
     assert.matches("^n1 cannot hear n2: check .*\nn2 cannot hear n1: ",
