@@ -136,16 +136,19 @@ describe("invariant 18: a Raft server", function()
     assert.is_true(waits(start(host, "new")))
   end)
 
-  it("syncs the record of a stop, and keeps it if a snapshot comes afterwards", function()
-    local host = crashed()
-    host:append({ prev_index = 2, prev_term = 1, entries = bench.entries(1, 3, 3) })
-    host:append({ prev_index = 3, prev_term = 1, entries = bench.entries(1, 4, 4) })
-    host:note_stop()
-    assert.equal(0, host.disk.unsynced)
-    host:part(5, bench.snapshot_text({}))
-    assert.is_false(waits(start(host, "new")))
-    host:append({ prev_index = 5, prev_term = 1, entries = bench.entries(1, 6, 6) })
-    assert.is_true(waits(start(host, "new"))) -- the leader may have acknowledged that entry
+  it("syncs the record of a stop, which covers a later snapshot but no later change", function()
+    for _, has_change in ipairs({ false, true }) do
+      local host = crashed()
+      host:append({ prev_index = 2, prev_term = 1, entries = bench.entries(1, 3, 3) })
+      host:append({ prev_index = 3, prev_term = 1, entries = bench.entries(1, 4, 4) })
+      host:note_stop()
+      assert.equal(0, host.disk.unsynced)
+      host:part(5, bench.snapshot_text({}))
+      if has_change then -- the leader may have acknowledged it
+        host:append({ prev_index = 5, prev_term = 1, entries = bench.entries(1, 6, 6) })
+      end
+      assert.equal(has_change, waits(start(host, "new")))
+    end
   end)
 
   it("forgets a stop when it starts again", function()
