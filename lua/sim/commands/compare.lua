@@ -19,6 +19,7 @@ local marks = require "sim.verdict.marks"
 local output = require "sim.compare.output"
 local page = require "sim.compare.page"
 local plan = require "sim.compare.plan"
+local program = require "cli.program"
 local rows_of = require "sim.compare.rows"
 local runs = require "sim.compare.runs"
 local screen = require "sim.compare.comparison_screen"
@@ -137,6 +138,9 @@ end
 
 -- Reads the files of --merge. A stored comparison may be named by its folder.
 local function merge(opts)
+  failure.need(opts.args[1], ("--merge: expected files that %s compare --json wrote, or a stored "
+    .. "comparison such as %s/%s/latest"):format(program.sim, opts.store, STORED_GROUP),
+    failure.BAD_OPTIONS)
   opts.args = lists.map(opts.args, function(path)
     return system.is_file(path .. "/" .. STORED_FILE) and path .. "/" .. STORED_FILE or path
   end)

@@ -53,6 +53,7 @@ end
 ---@param axes table<string, sim.compare.Figure> the figures of the plot, by their names there
 ---@return table[]
 local function limits_of(goal, axes)
+  ---@type table<string, string|number>
   local drawn = { name = goal.challenge or "limits" }
   for key, figure in pairs(axes) do
     for _, bound in ipairs(goal.bounds) do
@@ -110,6 +111,7 @@ local function plot_of(section, compared, columns)
   for name, key in pairs(AXES) do
     axes[key] = figures.by_name[name]
   end
+  ---@type string?
   local first = other and "other" or AXES[(deciding or goal.latencies[2]).name]
   if not deciding and challenge.limits then -- its public solutions have only stable latencies
     first = nil

@@ -189,6 +189,9 @@ function declared.read_files(cluster, regions)
   end
   return lists.map(files, function(file)
     local read, why = failure.catch(read_file, file, cluster, regions)
+    if not read and file.command and graphs.is_script(file.name) then
+      return nil -- the file may need a C module, so the process decides whether it works
+    end
     return failure.need(read, ("topology %s: %s"):format(file.name, why))
   end)
 end

@@ -176,7 +176,7 @@ describe("the argument topology=", function()
     assert.matches("use the option --topology", sim("test other.lua topology=line").err, 1, true)
   end)
 
-  it("is refused for another program, also beside a script, unless that takes it", function()
+  it("is refused for another program, also beside a script, unless it takes it #full", function()
     if not engines.supervised.find() then
       return pending("needs the supervisor")
     end

@@ -139,7 +139,7 @@ local function parameters_of(suffix)
   local values, booleans = {}, { ["true"] = true, ["false"] = false }
   for text in suffix:gmatch(":([^:]*)") do
     failure.need(text ~= "", "expected a value after each colon, as in mine.lua:2")
-    local value = booleans[text]
+    local value = booleans[text] ---@type any
     if value == nil then
       value = tonumber(text) or text
     end

@@ -60,7 +60,8 @@ local function skip(text, at, line)
       return after
     end
   end
-  return refuse(line, '"%s" is not closed; save the whole graph', text:match("^[^\n]*", at))
+  refuse(line, '"%s" is not closed; save the whole graph', text:match("^[^\n]*", at))
+  return #text + 1
 end
 
 --- Returns the document, whose children are its root elements.

@@ -65,6 +65,7 @@ describe("a stored comparison", function()
 
   it("leaves the last run as it is, and only warns if it cannot be written", function()
     assert.is_nil(sh:read("store/latest"))
+    assert.matches("such as store/comparisons/latest", sim("compare --merge").err)
     local ran = sim("compare gossip.lua --seeds 1 --store gossip.lua" .. SMALL)
     assert.equal(0, ran.status)
     assert.matches("warning: cannot write results to gossip.lua/comparisons", ran.err)
