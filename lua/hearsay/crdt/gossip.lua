@@ -64,6 +64,9 @@ function gossip.start(replica, options, ...)
   if options.durable or options.durable == nil and node.has_disk then
     require("hearsay.crdt.storage").expect(replica, class_name, options.durable)
   end
+  if node.is_checked then
+    require("hearsay.internal.replicas").note_shared(replica, options.name, options.window)
+  end
   if class_name == "hearsay.map" then
     if replica._replica then
       error("gossip.start: expected a map without the option replica. Nodes and their restarts "

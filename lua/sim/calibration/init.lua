@@ -19,6 +19,7 @@ local machine = require "hearsay.machine"
 local models = require "sim.checkers.txn.models"
 local own_topology = require "sim.run.own_topology"
 local policy = require "sim.verdict.policy"
+local replicas = require "sim.run.recovery.replicas"
 local runner = require "sim.run.runner"
 local sample = require "sim.calibration.sample"
 local scales = require "sim.calibration.scales"
@@ -178,6 +179,7 @@ local function observe(opts, changes, tick)
   found.has_final_reads = run.rules.final ~= nil
   found.reads_back = run.rules.read_back ~= nil
   found.needs_converge = needs_converge(run)
+  found.unshared = replicas.unshared(run)
   found.warnings = fidelity.warnings(run)
   local logged = warnings.find(run.warnings, "node warnings")
   if logged then

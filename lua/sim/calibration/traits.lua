@@ -62,6 +62,7 @@ local scales = require "sim.calibration.scales"
 ---@field reads_back boolean the workload supports --read-back
 ---@field needs_converge boolean without --converge, nothing checks that the nodes end with the same
 ---   data
+---@field unshared string? the name of a stored object that only --converge would compare
 ---@field faults string[] extra faults to try: those that the workload asks for, and those that the
 ---   script declares that it survives
 ---@field needs_outages boolean the workload asks for long faults

@@ -91,10 +91,15 @@ local function who_shows_what(shown)
   return table.concat(texts, "; ")
 end
 
+--- The sentence for one entry of a result's `different`.
+function convergence.describe(result, entry)
+  return ("%s %s: %s"):format(result.noun, format.short(entry.name), who_shows_what(entry.shown))
+end
+
 --- Shows examples, see sim.diagnosis.words.
 function convergence.explain(result, page)
   examples(page, "Differ", result.different, function(entry)
-    return ("%s %s: %s."):format(result.noun, format.short(entry.name), who_shows_what(entry.shown))
+    return convergence.describe(result, entry) .. "."
   end)
   examples(page, "Silent", result.unanswered, function(silent)
     return ("%s: %s."):format(silent.node, silent.error)

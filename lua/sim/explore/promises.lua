@@ -37,6 +37,10 @@ local function checks_off(plan, opts)
       why = traits.reads_back and "this model allows stale reads; add --converge"
         or "this workload has no final reads; add --converge" })
   end
+  if traits.unshared and not opts.converge then
+    table.insert(list, { name = ('whether the nodes agree on "%s"'):format(traits.unshared),
+      why = "the library stores it, but does not share it; add --converge" })
+  end
   return list
 end
 

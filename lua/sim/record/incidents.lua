@@ -17,6 +17,7 @@ local warnings = require "sim.base.warnings"
 ---| "different graphs" # the nodes disagree about the links of their graph
 ---| "disconnected graph" # the script's graph has separate parts; this leads to no finding
 ---| "different commits" # a node lacks committed offsets at the end
+---| "replicas differ" # the nodes differ in an object of the library at the end
 ---| "data race" # a program's race detector reported a race
 ---| "graph fails" # a real node could not build the graph
 ---| "other program" # only in a stored run: another program ran in place of the script
@@ -61,7 +62,7 @@ incidents.LABELS = {
   ["unknown request"] = "unknown requests", ["degraded"] = "degraded", ["limit"] = "limit",
   ["different commits"] = "different commits", ["data race"] = "data races",
   ["disconnected graph"] = "disconnected graph", ["census failed"] = "census failed",
-  ["traceback"] = "tracebacks",
+  ["traceback"] = "tracebacks", ["replicas differ"] = "replicas differ",
 }
 
 local text, integer = schema.text, schema.integer

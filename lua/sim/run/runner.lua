@@ -43,6 +43,7 @@ local policy = require "sim.verdict.policy"
 local printer = require "sim.options.printer"
 local provenance = require "sim.run.provenance"
 local records = require "sim.record"
+local replicas = require "sim.run.recovery.replicas"
 local results = require "sim.run.results"
 local run_load = require "sim.run.load"
 local recovery = require "sim.run.recovery"
@@ -314,7 +315,7 @@ function runner.run(opts, how)
     return nil, unknown
   end
   local rules = workloads.get(name)
-  if opts.converge and not rules.contents then
+  if opts.converge and not (rules.contents or replicas.exist(world, opts.nodes[1])) then
     return nil, ("--converge: nodes of the workload %s have no data to compare")
       :format(name)
   end

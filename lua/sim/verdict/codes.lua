@@ -20,6 +20,7 @@
 ---| "history"
 ---| "diverged"
 ---| "defect"
+---| "replicas differ"
 ---| "inconclusive"
 ---| "unsettled"
 ---| "availability"
@@ -136,6 +137,9 @@ return {
   { code = "defect", class = "violation", mark = "OVERLOOKED", traits = { "wrong result" },
     except = { hearsay = "INVALID", strict = "INVALID", latency = "DEFECT", lenient = "DEFECT" },
     meaning = "the run proves a bug that the checker overlooks" },
+  { code = "replicas differ", class = "violation", mark = "OVERLOOKED", traits = { "incident" },
+    except = { hearsay = "INVALID", strict = "INVALID", latency = "DEFECT", lenient = "DEFECT" },
+    meaning = "quiet nodes differ in an object that the library replicates" },
   { code = "inconclusive", class = "gap", mark = "INVALID", traits = { "failed operations" },
     except = { hearsay = "UNKNOWN", search = "UNKNOWN" },
     meaning = "the checker found errors that the client may have caused" },

@@ -6,6 +6,7 @@ local culprits = require "sim.run.recovery.culprits"
 local extension = require "sim.base.extension"
 local lists = require "sim.base.lists"
 local readiness = require "sim.run.recovery.readiness"
+local replicas = require "sim.run.recovery.replicas"
 local stats = require "sim.checkers.stats"
 local timeline = require "sim.record.timeline"
 
@@ -89,7 +90,7 @@ return {
 
   -- With --converge, all nodes have the same data.
   { name = "converge", phase = "probes",
-    applies = function(run) return run.opts.converge end,
+    applies = function(run) return run.opts.converge and run.rules.contents end,
     seconds = function(run) return not run.opts.engine.is_virtual and 5 or nil end,
     steps = require "sim.run.recovery.converge" },
 
@@ -97,6 +98,9 @@ return {
   { name = "late values", phase = "probes",
     applies = function(run) return run.opts.recovery and not run.is_control end,
     steps = require "sim.run.settling.late_values" },
+
+  -- The objects that the library replicates are equal on all nodes.
+  { name = "replicas", phase = "probes", applies = replicas.applies, steps = replicas },
 
   -- Each node answers each kind of operation.
   { name = "serves", phase = "probes",

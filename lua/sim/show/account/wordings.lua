@@ -60,6 +60,7 @@ return {
   ["history"] = { phrase = phrases.refuted, headline = "history", evidence = history.refuted,
     explains = { "different commits" }, remedies = remedies.of_history, next = "story" },
   ["defect"] = { evidence = history.defect, remedies = remedies.of_history, next = "story" },
+  ["replicas differ"] = { next = "story" },
   ["inconclusive"] = { phrase = phrases.refuted, headline = "history", evidence = history.checked,
     next = "story" },
   ["availability"] = { phrase = phrases.availability, evidence = no_items, next = "story" },

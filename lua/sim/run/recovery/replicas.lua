@@ -1,0 +1,282 @@
+--- Compares the objects that the library replicates, by looking into the nodes. So it needs nothing
+--- from the workload, and sends no message.
+---
+--- Nodes that agree cost one look. Otherwise the run goes on until they agree, or until the object
+--- has not changed on any node for so long that nothing can be on its way. An object that the
+--- script only stores may be a shard or a cache, so it is compared only under --converge.
+
+local convergence = require "sim.checkers.convergence"
+local ending = require "sim.diagnosis.ending"
+local extension = require "sim.base.extension"
+local format = require "sim.base.format"
+local incidents = require "sim.record.incidents"
+local json = require "hearsay.json"
+local lists = require "sim.base.lists"
+local results = require "sim.run.results"
+local settling = require "sim.run.settling"
+local timers = require "sim.run.recovery.timers"
+local timing = require "sim.record.timing"
+local value = require "sim.base.value"
+local warnings = require "sim.base.warnings"
+
+--- What one node says about one object; see hearsay.internal.inspection.
+---@class sim.ReplicaSummary
+---@field name string
+---@field window number? set if the library shares the object: the seconds between its messages
+---@field summary string equal on nodes that agree
+---@field version string changes with each change of the object
+
+---@class sim.ReplicaItems
+---@field noun string what an item is called
+---@field items any[][] {name, value} pairs; nodes may differ in an item without a value
+---@field is_own true? true unless the object is one of the library's collections
+---@field neighbours string[]? the nodes to which this node sends the object; default: all
+
+--- An object in which the nodes differ.
+---@class sim.ReplicaDifference
+---@field place integer its place in the nodes' lists
+---@field name string
+---@field window number?
+---@field versions string its versions on all nodes
+
+local replicas = {}
+
+local SAMPLE = 25 -- nodes of a large cluster that are compared
+local MIN_HOLD, WINDOWS = 60, 40 -- a difference must last this many seconds, and this many windows
+local MAX_TIMER = 600 -- seconds; it must also outlast the firings of timers up to this length
+local MIN_WORK = 200000 -- the wait may cost this much, or twice the work of the run
+
+local NEVER_SHARED = 'The script stores "%s", but does not give it to gossip.start. If the '
+  .. "nodes are meant to differ, leave out --converge."
+local OWN_CLASS = "The result of `merge` must not depend on the order of the states. Objects are "
+  .. "compared by their method `value`, or else by `state`."
+
+---@param world table
+---@param subject string
+---@return boolean
+local function has_declared(world, subject)
+  return lists.find(world:facts("has"), function(fact) return fact.subject == subject end) ~= nil
+end
+
+---@param world table
+---@param id string
+---@param question string
+---@return table[]?
+local function ask(world, id, question)
+  local answer = world:ask_library(id, question)
+  return answer and json.decode(answer)
+end
+
+---@param run sim.Driver
+---@param why string
+local function warn(run, why)
+  warnings.add(run.warnings, "checks off", "whether the replicas agree", nil, why)
+end
+
+--- Whether a script has any object that this module can compare.
+---@param world table
+---@param id string
+---@return boolean
+function replicas.exist(world, id)
+  return (ask(world, id, "summaries") or {})[1] ~= nil
+end
+
+--- Returns the name of an object that only --converge would compare, if the workload's reads do not
+--- show the nodes' data either.
+---@param run sim.Run a run whose world is open
+---@return string?
+function replicas.unshared(run)
+  if run.rules.final or run.rules.contents or not run.opts.nodes[2] then
+    return nil
+  end
+  local found = lists.find(ask(run.world, run.opts.nodes[1], "summaries") or {}, function(object)
+    return not object.window
+  end)
+  return found and found.name
+end
+
+---@param run sim.Driver
+---@return string[]
+local function sample_of(run)
+  local nodes, sample = run.opts.nodes, {}
+  for at = 1, math.min(SAMPLE, #nodes) do
+    sample[at] = nodes[(at - 1) * #nodes // math.min(SAMPLE, #nodes) + 1]
+  end
+  return sample
+end
+
+-- Returns the objects in which the nodes differ. Returns nil if the nodes cannot be compared.
+---@param run sim.Driver
+---@return sim.ReplicaDifference[]?
+local function look(run)
+  local ids, answers = sample_of(run), {}
+  for at, id in ipairs(ids) do
+    answers[at] = ask(run.world, id, "summaries") --[[@as sim.ReplicaSummary[]?]]
+    if not answers[at] then
+      warn(run, "some node is no running script, or could not show its objects")
+      return nil
+    end
+  end
+  local differences = {}
+  for place, first in ipairs(answers[1]) do
+    local alike = lists.map(answers, function(answer)
+      return answer[place] and answer[place].name == first.name and answer[place] or nil
+    end)
+    local is_compared = #alike == #ids
+      and (first.window or run.opts.converge and not run.rules.contents)
+    if is_compared and lists.find(alike, function(one) return one.summary ~= first.summary end) then
+      table.insert(differences, { place = place, name = first.name, window = first.window,
+        versions = table.concat(lists.map(alike, function(one) return one.version end), "\n") })
+    end
+  end
+  return differences
+end
+
+-- Waits until the nodes agree, or until a difference is final. Returns that difference.
+---@param run sim.Driver
+---@param differences sim.ReplicaDifference[]
+---@return sim.ReplicaDifference?
+local function wait_until_quiet(run, differences)
+  local world, began_us, since_us = run.world, run:time_us(), {}
+  local max_work = world:node_work() + math.max(MIN_WORK, 2 * world:node_work())
+  local for_nodes = math.max(MIN_HOLD, 2 * timing.outage(run), run.opts.recovery or 0,
+    timers.FIRINGS * settling.longest_timer(run, MAX_TIMER))
+  while differences[1] do
+    local now_us, may_settle = run:time_us(), false
+    for _, difference in ipairs(differences) do
+      local key = difference.place .. " " .. difference.versions
+      local hold_us = 1e6 * math.max(for_nodes, WINDOWS * (difference.window or 0))
+      since_us[key] = since_us[key] or now_us
+      if now_us - since_us[key] >= hold_us then
+        return difference
+      end
+      may_settle = may_settle or since_us[key] - began_us <= hold_us
+    end
+    if not may_settle or world:node_work() >= max_work then
+      warn(run, may_settle and "the nodes are too busy to wait until they are quiet"
+        or ('the nodes keep changing "%s" without any client'):format(differences[1].name))
+      return nil
+    end
+    run:wait(math.max(0.5, (now_us - began_us) / 2e6), max_work)
+    differences = look(run) or {}
+  end
+  return nil
+end
+
+-- Whether each node's messages can reach all the others. A script may choose neighbours that divide
+-- the cluster into shards.
+---@param ids string[]
+---@param by_node table<string, sim.ReplicaItems>
+---@return boolean
+local function is_connected(ids, by_node)
+  local forward, backward = {}, {}
+  for _, id in ipairs(ids) do
+    for _, neighbour in ipairs(by_node[id].neighbours or { ids[1] }) do
+      lists.add(forward, id, neighbour)
+      lists.add(backward, neighbour, id)
+    end
+    if not by_node[id].neighbours then
+      lists.add(forward, ids[1], id)
+      lists.add(backward, id, ids[1])
+    end
+  end
+  return not lists.find({ forward, backward }, function(links)
+    local reached, is_reached = { ids[1] }, { [ids[1]] = true }
+    for _, id in ipairs(reached) do
+      for _, other in ipairs(links[id] or {}) do
+        lists.append(reached, { not is_reached[other] and other or nil })
+        is_reached[other] = true
+      end
+    end
+    return #reached < #ids
+  end)
+end
+
+-- Returns the nodes' items in the form of sim.checkers.convergence, without those that may differ.
+---@param ids string[]
+---@param by_node table<string, sim.ReplicaItems>
+---@return sim.Contents[]
+local function contents_of(ids, by_node)
+  local may_differ = {}
+  for _, id in ipairs(ids) do
+    for _, item in ipairs(by_node[id].items) do
+      may_differ[value.text(item[1])] = may_differ[value.text(item[1])] or item[2] == nil
+    end
+  end
+  return lists.map(ids, function(id)
+    return { node = id, values = lists.filter(by_node[id].items, function(item)
+      return not may_differ[value.text(item[1])]
+    end) }
+  end)
+end
+
+---@param run sim.Driver
+---@param difference sim.ReplicaDifference
+local function report(run, difference)
+  local by_node = {}
+  for _, id in ipairs(run.opts.nodes) do
+    by_node[id] = (ask(run.world, id, "items") or {})[difference.place]
+    if not by_node[id] then
+      return warn(run, id .. " could not show its objects")
+    end
+  end
+  if not is_connected(run.opts.nodes, by_node) then
+    return warn(run, "the nodes' neighbours do not connect them all")
+  end
+  local ids, name = sample_of(run), format.clean(difference.name)
+  local result = convergence.check(contents_of(ids, by_node), by_node[ids[1]].noun)
+  local first = result.different[1]
+  if first then
+    local node = lists.find(ids, function(id)
+      return not value.equal(first.shown[id], first.shown[ids[1]])
+    end)
+    local is_silent = not difference.window and run.counts.servers.sent == 0
+    incidents.add(run, { kind = "replicas differ", node = node or ids[1],
+      summary = (is_silent and 'the nodes differ in "%s", which is stored but never shared'
+        or 'the replicas of "%s" differ in the end'):format(name),
+      text = convergence.describe(result, first),
+      advice = not difference.window and NEVER_SHARED:format(name)
+        or by_node[ids[1]].is_own and OWN_CLASS or nil })
+  end
+end
+
+-- Whether the run has failed anyway. It then keeps its time for the wait for late values.
+---@param run sim.Driver
+---@return boolean
+local function has_failed(run)
+  run.checked = run.checked or results.check_workload(run)
+  return run.checked.result["valid?"] == false
+    or run.contents ~= nil and not convergence.check(run.contents, "")["valid?"]
+end
+
+--- Whether a run has objects to compare.
+---@param run sim.Driver
+---@return boolean
+function replicas.applies(run)
+  return not run.is_control and run.opts.nodes[2] ~= nil
+    and (has_declared(run.world, "shared replica") or run.opts.converge and not run.rules.contents)
+end
+
+--- Compares the objects, and records an incident if they differ for good. See sim.CheckSteps.
+---@param run sim.Driver
+---@return boolean
+function replicas.attempt(run)
+  local is_only_check = extension.is_file(run.workload) or not (run.rules.final or run.contents)
+  if not run.opts.engine.is_script or #ending.live_nodes(run, run.opts.nodes) < #run.opts.nodes then
+    if is_only_check then
+      warn(run, run.opts.engine.is_script and "nodes that stay down may cut the others apart"
+        or "Hearsay looks only into scripts in its sandbox")
+    end
+    return true
+  end
+  local differences = look(run) or {}
+  local final = differences[1] and not has_failed(run) and wait_until_quiet(run, differences)
+  if final and final.window and (run.opts.loss or 0) > 0 then
+    warn(run, "they differ, but --loss may have dropped every repair")
+  elseif final then
+    report(run, final)
+  end
+  return true
+end
+
+return replicas
