@@ -316,8 +316,9 @@ function runner.run(opts, how)
   end
   local rules = workloads.get(name)
   if opts.converge and not (rules.contents or replicas.exist(world, opts.nodes[1])) then
-    return nil, ("--converge: nodes of the workload %s have no data to compare")
-      :format(name)
+    return nil, ("--converge: nodes of the workload %s have no data to compare%s"):format(name,
+      extension.is_file(name) and ". Give it `contents`, or run a script in the sandbox that "
+        .. "stores or shares a set or a CRDT" or "")
   end
   local wrong_load = opts.load and load.why_not(opts, rules) or generated_load.why_not(opts, name)
   if wrong_load then

@@ -129,6 +129,8 @@
 -- @tfield[opt] string message the name that reports use for its request, if `perform` sends a type
 --   other than the operation's name. It does not change the request
 -- @tfield[opt] fun(op:op):boolean is_local whether the client does it without asking a node
+-- @tfield[opt] boolean may_block whether it may wait for another client, as a `take` from an empty
+--   queue does. A node then counts as recovered if it answers any other kind of operation
 
 --- An operation of the history.
 -- @table op
@@ -175,5 +177,5 @@ return {
     "has_too_little", "excuse", "symptoms", "explore", "spreads", "has_topology", "is_vague",
     "is_patient", "at_random", "is_fallback" },
   operation_type = { "value", "request", "reply", "is_read", "perform", "result", "misfit",
-    "answers", "is_optional", "probe", "marks", "message", "is_local" },
+    "answers", "is_optional", "probe", "marks", "message", "is_local", "may_block" },
 }

@@ -195,7 +195,7 @@ return function(requests)
   end
   local operations = {}
   for name in pairs(requests) do
-    operations[name] = { perform = perform }
+    operations[name] = { perform = perform, may_block = true } -- its fields do not tell
   end
   return { operations = operations,
     generator = function(_, random) return new_generator(requests, random) end }

@@ -51,6 +51,7 @@
 ---@field marks? fun(value:any):table returns, as strings, the parts of a value that the generator never repeats. By default that is the whole value
 ---@field message? string the name that reports use for its request, if `perform` sends a type other than the operation's name. It does not change the request
 ---@field is_local? fun(op:sim.workloads.op):boolean whether the client does it without asking a node
+---@field may_block? boolean whether it may wait for another client, as a `take` from an empty queue does. A node then counts as recovered if it answers any other kind of operation
 
 ---An operation of the history.
 ---@class sim.workloads.op

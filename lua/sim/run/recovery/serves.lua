@@ -24,6 +24,7 @@ local warnings = require "sim.base.warnings"
 local function may_fail_by_design(run, probe)
   local err = probe.err
   return extension.is_file(run.workload) and (not probe.has_always_worked
+    or run.rules.operations[probe.f].may_block
     or err ~= nil and err.definite and err.name ~= "temporarily_unavailable")
 end
 

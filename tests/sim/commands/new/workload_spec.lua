@@ -60,6 +60,20 @@ describe("a generated workload", function()
       verdict("test --no-report --time-limit 2 " .. words).headline)
   end)
 
+  it("lets a request wait for another client, unless the user says that none does", function()
+    local words, text = generate("blocks", [[local began, filled = node.now(), node.condition()
+      node.on("ping", function() return { type = "ping_ok" } end)
+      node.on("take", function()
+        while node.now() > began + 30 do filled:wait(100) end
+        return { type = "take_ok" }
+      end)]])
+    local run = "test --no-report --node-count 1 --time-limit 2 --quiet-time 40 --recovery 5 "
+    assert.equal("VALID", verdict(run .. words).mark)
+    sh:write("blocks_workload.lua",
+      (text:gsub("return workload", "workload.operations.take.may_block = nil %0")))
+    assert.equal("stuck", verdict(run .. words).kind)
+  end)
+
   it("sends a value of each type, and leaves out the library's own messages", function()
     local words, text = generate("types", [[
       require("hearsay.crdt.gossip").start(require("hearsay.crdt.g_counter").new())
