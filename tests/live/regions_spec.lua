@@ -19,6 +19,7 @@ local graph = gossip.graph(... or function(ids, _, regions)
   return links
 end)
 node.on("show", function()
+  for _, id in ipairs(node.ids) do assert(node.region(id) == seen[id]) end
   return { type = "show_ok", regions = next(seen) and seen, neighbours = graph.neighbours }
 end)
 ]]
