@@ -2,11 +2,9 @@
  * @module live.core */
 #include "bind/bind.h"
 #include "live/live.h"
+#include "live/rules.h"
 #include "node/statement.h"
 #include "wire/envelope.h"
-#include "wire/json_read.h"
-
-enum { SUBJECT_BYTES = 900 }; /* a server hangs up after a longer line than its max_control_line */
 
 /*** Splits a message into sender, receiver and body.
  * @tparam string line
@@ -27,87 +25,93 @@ static int envelope(lua_State *L)
   return 3;
 }
 
-static int begins_with(struct slice s, struct slice start)
-{
-  return s.length >= start.length && memcmp(s.data, start.data, start.length) == 0;
-}
-
 /*** Whether NATS can have a subject: it is not too long, and has no space and no empty part.
  * @tparam string subject
  * @treturn boolean */
 static int is_subject(lua_State *L)
 {
-  const struct slice s = bind_check_slice(L, 1);
-  int is_good = s.length <= SUBJECT_BYTES;
-  unsigned char last = '.';
-  for (size_t i = 0; i < s.length && is_good; i++) {
-    const unsigned char c = (unsigned char)s.data[i];
-    is_good = c > ' ' && c != 0x7f && !(c == '.' && last == '.');
-    last = c;
-  }
-  lua_pushboolean(L, is_good && last != '.');
+  lua_pushboolean(L, rules_is_subject(bind_check_slice(L, 1)));
   return 1;
 }
 
-/* Whether an inbox is the usual kind, and stands in a JSON string as it is. */
-static int is_plain_inbox(struct slice inbox)
+/*** Whether a subject is private, in this cluster or in another.
+ * @tparam string subject
+ * @treturn boolean */
+static int is_private(lua_State *L)
 {
-  for (size_t i = 0; i < inbox.length; i++)
-    if (inbox.data[i] <= ' ' || inbox.data[i] > '~' || inbox.data[i] == '"' ||
-        inbox.data[i] == '\\')
-      return 0;
-  return begins_with(inbox, SLICE("_INBOX."));
+  lua_pushboolean(L, rules_is_private(bind_check_slice(L, 1)));
+  return 1;
 }
 
-/* Reads a body. Returns whether it has a type that is not the host's, and neither a msg_id nor
- * an in_reply_to. */
-static int is_plain_request(struct json_reader *r)
+/*** Whether a receiver is a client of NATS.
+ * @tparam string dest
+ * @treturn boolean */
+static int is_client(lua_State *L)
 {
-  struct slice key, type;
-  int has_type = 0, more = -1;
-  if (json_peek(r) != JSON_OBJECT || json_enter(r) != 0)
-    return 0;
-  while ((more = json_next_key(r, &key)) == 1) {
-    if (slice_equal(key, SLICE("type"))) {
-      if (json_peek(r) != JSON_STRING || json_read_string(r, &type) != 0 ||
-          begins_with(type, SLICE("live_")))
-        return 0;
-      has_type = 1;
-    } else if (slice_equal(key, SLICE("msg_id")) || slice_equal(key, SLICE("in_reply_to")) ||
-               json_skip(r) != 0) {
-      return 0;
-    }
+  lua_pushboolean(L, rules_is_client(bind_check_slice(L, 1)));
+  return 1;
+}
+
+/*** The name of a client of NATS, for `src` and `dest`.
+ * @tparam string inbox the subject on which it expects the answer
+ * @treturn string */
+static int client(lua_State *L)
+{
+  lua_pushstring(L, rules_client_prefix(bind_check_slice(L, 1)).data);
+  lua_pushvalue(L, 1);
+  lua_concat(L, 2);
+  return 1;
+}
+
+/*** The subject on which a client of NATS gets its answer.
+ * @tparam string client its name
+ * @tparam {string,...} services the names of the services
+ * @treturn[1] string
+ * @treturn[2] nil
+ * @treturn[2] boolean true if we must not publish there; false if NATS has no such subject */
+static int inbox(lua_State *L)
+{
+  char subject[SUBJECT_BYTES + 1];
+  luaL_checktype(L, 2, LUA_TTABLE);
+  const enum inbox_kind kind = rules_find_inbox(L, 2, bind_check_slice(L, 1), subject);
+  if (kind == INBOX_ALLOWED) {
+    lua_pushstring(L, subject);
+    return 1;
   }
-  return more == 0 && has_type;
+  lua_pushnil(L);
+  lua_pushboolean(L, kind == INBOX_FORBIDDEN);
+  return 2;
 }
 
 /*** Makes the usual request of a NATS client a message with the msg_id 1, without decoding it.
  * @tparam string body
- * @tparam string inbox the sender
+ * @tparam string inbox where the sender expects the answer
  * @tparam string id the receiver, which needs no escapes
  * @treturn ?string the message; nil if the request is malformed or unusual */
 static int wrap(lua_State *L)
 {
-  const struct slice body = bind_check_slice(L, 1), inbox = bind_check_slice(L, 2),
-                     id = bind_check_slice(L, 3);
-  struct bytes scratch = {};
-  struct json_reader r;
-  json_reader_init(&r, body, JSON_MAX_DEPTH - 1, &scratch);
-  int is_plain = is_plain_inbox(inbox) && is_plain_request(&r);
-  const size_t end = json_position(&r);
-  is_plain = is_plain && json_end(&r) == 0;
-  bytes_free(&scratch);
-  if (!is_plain)
+  struct slice line;
+  if (!rules_wrap(bind_check_slice(L, 1), bind_check_slice(L, 2), bind_check_slice(L, 3), &line))
     return 0;
-  const struct slice parts[] = {SLICE("{\"src\":\""),    inbox,
-                                SLICE("\",\"dest\":\""), id,
-                                SLICE("\",\"body\":"),   {body.data, end - 1},
-                                SLICE(",\"msg_id\":1}}")};
-  luaL_Buffer line;
-  luaL_buffinit(L, &line);
-  for (size_t i = 0; i < sizeof parts / sizeof *parts; i++)
-    luaL_addlstring(&line, parts[i].data, parts[i].length);
-  luaL_pushresult(&line);
+  lua_pushlstring(L, line.data, line.length);
+  return 1;
+}
+
+/*** Whether a body may have a type that begins with `live_`. This does not decode it.
+ * @tparam string body
+ * @treturn boolean */
+static int may_be_for_host(lua_State *L)
+{
+  lua_pushboolean(L, rules_may_be_for_host(bind_check_slice(L, 1)));
+  return 1;
+}
+
+/*** Whether a message to a node or a service is neither one of Raft's nor an error.
+ * @tparam string body
+ * @treturn boolean */
+static int is_other_traffic(lua_State *L)
+{
+  lua_pushboolean(L, rules_is_other_traffic(bind_check_slice(L, 1)));
   return 1;
 }
 
@@ -137,14 +141,24 @@ static int diagnostic(lua_State *L)
 
 int bind_live(lua_State *L)
 {
-  static const luaL_Reg functions[] = {{"envelope", envelope},
+  static const luaL_Reg functions[] = {{"client", client},
+                                       {"envelope", envelope},
+                                       {"inbox", inbox},
+                                       {"is_client", is_client},
+                                       {"is_other_traffic", is_other_traffic},
+                                       {"is_private", is_private},
                                        {"is_subject", is_subject},
                                        {"diagnostic", diagnostic},
+                                       {"may_be_for_host", may_be_for_host},
                                        {"wrap", wrap},
                                        {nullptr, nullptr}};
   luaL_newlib(L, functions);
   lua_pushinteger(L, SUBJECT_BYTES);
   lua_setfield(L, -2, "SUBJECT_BYTES");
+  lua_pushliteral(L, PUBLIC_PREFIX);
+  lua_setfield(L, -2, "PUBLIC_PREFIX");
+  lua_pushliteral(L, PRIVATE_PREFIX);
+  lua_setfield(L, -2, "PRIVATE_PREFIX");
   lua_pushliteral(L, MEASURES_VARIABLE);
   lua_setfield(L, -2, "MEASURES_VARIABLE");
   lua_pushliteral(L, STATEMENT_SCRIPT_ERROR);

@@ -11,24 +11,18 @@
 
 #include "base/system.h"
 #include "bind/bind.h"
+#include "live/lane.h"
 #include "live/live.h"
+#include "live/messages.h"
 #include "live/unblock.h"
-#include "sim/interrupt.h"
-#include "sim/members/process.h"
 
 #include <fcntl.h>
-#include <inttypes.h>
 #include <string.h>
 
 enum {
-  PROCESSES_MAX = 2,
-  ANSWER_MS = 2000,
-  PING_MS = 4000,          /* a server that misses two pings counts as lost */
-  STALL_MS = 10000,        /* so does one that blocks us for about as long */
-  RETRY_US = 250 * 1000,   /* the pause after all servers have failed */
-  TLS_RETRY_US = 2000000,  /* the same after a failed handshake, which is costly */
-  UNSENT_BYTES = 64 << 20, /* the most that may wait for a slow server */
-  LOOK_US = 50 * 1000      /* the longest wait before a check for interrupts */
+  PING_MS = 4000,        /* a server that misses two pings counts as lost */
+  RETRY_US = 250 * 1000, /* the pause after all servers have failed */
+  TLS_RETRY_US = 2000000 /* the same after a failed handshake, which is costly */
 };
 
 static const char HANG_UP[] = "Expected 'PONG', got ''"; /* the library has no status for it */
@@ -41,8 +35,7 @@ static struct connection *check(lua_State *L)
   return bind_check_self(L, CONNECTION_TYPE);
 }
 
-/* The library's error, without its source location. */
-static const char *reason(natsStatus status)
+const char *connection_reason(natsStatus status)
 {
   natsStatus last = NATS_OK;
   if (status == NATS_SECURE_CONNECTION_WANTED)
@@ -61,7 +54,7 @@ int connection_push_result(lua_State *L, const char *what, natsStatus status)
   if (status == NATS_OK)
     return bind_push_result(L, 1, nullptr);
   lua_pushnil(L);
-  lua_pushfstring(L, "%s: %s", what, reason(status));
+  lua_pushfstring(L, "%s: %s", what, connection_reason(status));
   return 2;
 }
 
@@ -193,15 +186,6 @@ static natsStatus open_requests(struct connection *c)
   return NATS_OK;
 }
 
-static natsStatus listen_to(struct connection *c, struct subscription *s)
-{
-  if (s->has_ended)
-    return NATS_OK;
-  return s->group == nullptr
-           ? natsConnection_SubscribeSync(&s->current, c->messages, s->subject)
-           : natsConnection_QueueSubscribeSync(&s->current, c->messages, s->subject, s->group);
-}
-
 /* Does an event loop's part in closing a connection, which earlier libraries did themselves. */
 static void finish_detaching(struct connection *c)
 {
@@ -216,10 +200,7 @@ static void finish_detaching(struct connection *c)
 
 static void close_messages(struct connection *c)
 {
-  for (int i = 0; i < c->subscription_count; i++) {
-    natsSubscription_Destroy(c->subscriptions[i].current);
-    c->subscriptions[i].current = nullptr;
-  }
+  messages_forget(c);
   natsConnection_Close(c->messages);
   if (c->is_detached && c->messages != nullptr)
     finish_detaching(c);
@@ -260,9 +241,9 @@ static natsStatus try_next_server(struct connection *c)
   if (s == NATS_OK)
     c->openings++;
   for (int i = 0; i < c->subscription_count && s == NATS_OK; i++)
-    s = listen_to(c, &c->subscriptions[i]);
+    s = messages_listen(c, &c->subscriptions[i]);
   if (!is_unreachable(s))
-    error_set(&c->trouble, "%s", s == NATS_OK ? "" : reason(s));
+    error_set(&c->trouble, "%s", s == NATS_OK ? "" : connection_reason(s));
   if (s != NATS_OK)
     disconnect(c);
   c->heard_us = system_clock_us(CLOCK_MONOTONIC);
@@ -296,8 +277,7 @@ static void renew_denied_requests(struct connection *c)
   }
 }
 
-/* Takes one step towards a working connection, so that the owner sees each loss. */
-static void restore(struct connection *c)
+void connection_restore(struct connection *c)
 {
   renew_denied_requests(c);
   if (c->messages != nullptr && (c->is_detached || !has_requests(c))) {
@@ -336,7 +316,7 @@ static const char *why_unreachable(const struct connection *c, natsStatus s)
 {
   if (s == NATS_TIMEOUT && servers_require_tls(&c->servers))
     return "Timeout. If the server has handshake_first: true, change that to auto";
-  return s == NATS_CONNECTION_CLOSED ? HUNG_UP : reason(s);
+  return s == NATS_CONNECTION_CLOSED ? HUNG_UP : connection_reason(s);
 }
 
 /*** Connects to NATS. The connection finds a server again when it loses one.
@@ -428,237 +408,23 @@ static int max_payload(lua_State *L)
   return 1;
 }
 
-/* --- messages ----------------------------------------------------------- */
-
-/*** The bytes that wait for the server.
- * @treturn integer */
-static int unsent(lua_State *L)
-{
-  const struct connection *c = check(L);
-  const int count = c->messages == nullptr ? 0 : natsConnection_Buffered(c->messages);
-  lua_pushinteger(L, count < 0 ? 0 : count);
-  return 1;
-}
-
-/* Lets the library read or write. With TLS that can block, and then its pings stop too. So the
- * deadline ends the connection at about the time when they would have. */
-static void process_event(struct connection *c, void (*process)(natsConnection *))
-{
-  const int64_t stale_us = c->heard_us + STALL_MS * INT64_C(1000);
-  const int64_t earliest_us = system_clock_us(CLOCK_MONOTONIC) + ANSWER_MS * INT64_C(1000);
-  unblock_at(stale_us > earliest_us ? stale_us : earliest_us, c->fd);
-  process(c->messages);
-  unblock_never();
-}
-
-/*** Writes what is queued, waits for a message, a line or the time-out, and reads.
- * It first connects again, if that is due.
- * @tparam number seconds
- * @tparam process|nil ... at most two
- * @treturn boolean false when this program was asked to end
- * @treturn ?integer the number of this connection to a server; nil while there is none */
-static int wait_for_events(lua_State *L)
-{
-  struct connection *c = check(L);
-  int64_t wait_us = bind_check_duration_us(L, 2);
-  struct process *processes[PROCESSES_MAX];
-  struct pollfd fds[1 + PROCESS_FDS * PROCESSES_MAX];
-  int count = 0;
-  luaL_argcheck(L, lua_gettop(L) <= 2 + PROCESSES_MAX, 3 + PROCESSES_MAX, "too many processes");
-  for (int i = 3; i <= lua_gettop(L); i++)
-    if (!lua_isnil(L, i)) {
-      processes[count] = luaL_checkudata(L, i, PROCESS_TYPE);
-      (void)process_flush(processes[count]); /* a program that has closed its input ends soon */
-      process_list(processes[count], fds + 1 + PROCESS_FDS * count);
-      count++;
-    }
-  restore(c);
-  if (c->wants_to_write && c->fd >= 0)
-    process_event(c, natsConnection_ProcessWriteEvent);
-  fds[0] = (struct pollfd){.fd = c->fd, .events = c->wants_to_write ? POLLIN | POLLOUT : POLLIN};
-  (void)system_poll(fds, 1 + PROCESS_FDS * (nfds_t)count, wait_us < LOOK_US ? wait_us : LOOK_US);
-  for (int i = 0; i < count; i++)
-    for (int stream = 0; stream < PROCESS_STREAMS; stream++)
-      if (fds[1 + PROCESS_FDS * i + stream].revents != 0)
-        (void)process_read(processes[i], (enum process_stream)stream);
-  if (fds[0].revents & (POLLIN | POLLERR | POLLHUP)) {
-    c->heard_us = system_clock_us(CLOCK_MONOTONIC);
-    process_event(c, natsConnection_ProcessReadEvent);
-  }
-  lua_pushboolean(L, !interrupt_came());
-  if (c->fd < 0)
-    return 1;
-  lua_pushinteger(L, c->openings);
-  return 2;
-}
-
-static struct subscription *find_subscription(struct connection *c, const char *subject)
-{
-  for (int i = 0; i < c->subscription_count; i++)
-    if (strcmp(c->subscriptions[i].subject, subject) == 0)
-      return &c->subscriptions[i];
-  return nullptr;
-}
-
-/*** Subscribes to a subject, at this server and at all later ones.
- * @tparam string subject
- * @tparam[opt] string group a queue group: only one of its members gets each message
- * @treturn[1] boolean true
- * @treturn[2] nil
- * @treturn[2] string why not */
-static int subscribe(lua_State *L)
-{
-  struct connection *c = check(L);
-  struct subscription *earlier = find_subscription(c, luaL_checkstring(L, 2));
-  if (earlier != nullptr && earlier->has_ended) {
-    earlier->has_ended = false;
-    const natsStatus status = c->fd < 0 ? NATS_OK : listen_to(c, earlier);
-    earlier->has_ended = status != NATS_OK;
-    return connection_push_result(L, earlier->subject, status);
-  }
-  luaL_argcheck(L, c->subscription_count < SUBSCRIPTIONS_MAX, 2, "too many subscriptions");
-  lua_settop(L, 3);
-  struct subscription *new = &c->subscriptions[c->subscription_count];
-  *new = (struct subscription){.subject = connection_keep(L, 2), .group = connection_keep(L, 3)};
-  natsStatus s = c->fd < 0 ? NATS_OK : listen_to(c, new);
-  c->subscription_count += s == NATS_OK;
-  return connection_push_result(L, new->subject, s);
-}
-
-/*** Ends a subscription, and loses its messages that were not taken. A later `subscribe` to that
- * subject has the same group.
- * @tparam string subject */
-static int unsubscribe(lua_State *L)
-{
-  struct subscription *s = find_subscription(check(L), luaL_checkstring(L, 2));
-  if (s == nullptr)
-    return luaL_argerror(L, 2, "expected the subject of a subscription");
-  natsSubscription_Destroy(s->current);
-  s->current = nullptr;
-  s->has_ended = true;
-  return 0;
-}
-
-/* Pushes the text of a message, and destroys it. */
-static void push_text(lua_State *L, natsMsg *message)
-{
-  lua_pushlstring(L, natsMsg_GetData(message), (size_t)natsMsg_GetDataLength(message));
-  natsMsg_Destroy(message);
-}
-
-/* Takes a message that has come, or returns NULL. Skips the server's notices that a request had no
- * receiver. An empty subscription is not asked, since the library would format an error. */
-static natsMsg *take_message(natsSubscription *subscription)
-{
-  natsMsg *message = nullptr;
-  natsStatus s = NATS_NO_RESPONDERS;
-  int count = 0;
-  while ((s == NATS_NO_RESPONDERS || s == NATS_SLOW_CONSUMER) &&
-         natsSubscription_GetPending(subscription, &count, nullptr) == NATS_OK && count > 0)
-    s = natsSubscription_NextMsg(&message, subscription, 0);
-  return message;
-}
-
-/*** The next message that has come. Earlier subscriptions go first.
- * @treturn[1] string text
- * @treturn[1] string the subject for the reply; or nil
- * @treturn[1] string its own subject
- * @treturn[2] nil none has come */
-static int next(lua_State *L)
-{
-  struct connection *c = check(L);
-  natsMsg *message = nullptr;
-  for (int i = 0; i < c->subscription_count && message == nullptr; i++)
-    if (c->subscriptions[i].current != nullptr)
-      message = take_message(c->subscriptions[i].current);
-  if (message == nullptr)
-    return 0;
-  lua_pushstring(L, natsMsg_GetReply(message));   // reply
-  lua_pushstring(L, natsMsg_GetSubject(message)); // reply subject
-  push_text(L, message);                          // reply subject text
-  lua_insert(L, -3);
-  return 3;
-}
-
-/*** Sends a message, or drops it.
- * @tparam string subject
- * @tparam string text
- * @tparam[opt] string inbox the subject for replies
- * @treturn[1] boolean true
- * @treturn[2] nil
- * @treturn[2] string why it is dropped
- * @treturn[2] boolean true if it is too long */
-static int send(lua_State *L)
-{
-  struct connection *c = check(L);
-  const char *subject = luaL_checkstring(L, 2);
-  struct slice text = bind_check_slice(L, 3);
-  const char *inbox = luaL_optstring(L, 4, nullptr);
-  struct error e;
-  if (c->fd < 0 || c->messages == nullptr)
-    return bind_push_result(L, error_set(&e, "there is no server"), &e);
-  if (natsConnection_Buffered(c->messages) > UNSENT_BYTES)
-    return bind_push_result(L, error_set(&e, "the server takes messages too slowly"), &e);
-  const int length = (int)text.length;
-  natsStatus s = inbox == nullptr
-                   ? natsConnection_Publish(c->messages, subject, text.data, length)
-                   : natsConnection_PublishRequest(c->messages, subject, inbox, text.data, length);
-  if (s == NATS_OK)
-    return bind_push_result(L, 1, nullptr);
-  if (s != NATS_MAX_PAYLOAD)
-    return bind_push_result(L, error_set(&e, "%s", reason(s)), &e);
-  error_set(&e, "%zu bytes are more than the server allows: max_payload is %" PRId64, text.length,
-            natsConnection_GetMaxPayload(c->messages));
-  (void)bind_push_result(L, -1, &e);
-  lua_pushboolean(L, 1);
-  return 3;
-}
-
-/*** Sends a request and waits for the answer.
- * @tparam string subject
- * @tparam string text
- * @tparam number seconds
- * @treturn[1] string the answer
- * @treturn[2] nil
- * @treturn[2] string why there is none
- * @treturn[2] boolean true if the subject has no subscriber
- * @treturn[2] boolean true if a permission is missing */
-static int ask(lua_State *L)
-{
-  natsMsg *answer = nullptr;
-  struct connection *c = check(L);
-  const char *subject = luaL_checkstring(L, 2);
-  struct slice text = bind_check_slice(L, 3);
-  natsStatus s = natsConnection_Request(&answer, c->requests, subject, text.data, (int)text.length,
-                                        bind_check_duration_us(L, 4) / 1000 + 1);
-  if (s != NATS_OK) {
-    const char *denial = connection_denial(c, subject, s);
-    lua_pushnil(L);
-    lua_pushstring(L, denial != nullptr ? denial : natsStatus_GetText(s));
-    lua_pushboolean(L, s == NATS_NO_RESPONDERS);
-    lua_pushboolean(L, denial != nullptr);
-    return 4;
-  }
-  push_text(L, answer);
-  return 1;
-}
-
 void bind_connection(lua_State *L)
 {
-  static const luaL_Reg methods[] = {{"ask", ask},
+  static const luaL_Reg methods[] = {{"ask", messages_ask},
+                                     {"carry", lane_carry},
                                      {"get", values_get},
                                      {"max_payload", max_payload},
-                                     {"next", next},
+                                     {"next", messages_next},
                                      {"purge", values_purge},
                                      {"put", values_put},
                                      {"reconnects", reconnects},
-                                     {"send", send},
+                                     {"send", messages_send},
                                      {"server", server},
-                                     {"subscribe", subscribe},
-                                     {"unsent", unsent},
-                                     {"unsubscribe", unsubscribe},
+                                     {"subscribe", messages_subscribe},
+                                     {"unsent", messages_unsent},
+                                     {"unsubscribe", messages_unsubscribe},
                                      {"use_bucket", values_use_bucket},
-                                     {"wait", wait_for_events},
+                                     {"wait", messages_wait},
                                      {nullptr, nullptr}};
   static const luaL_Reg meta[] = {{"__gc", close_connection}, {nullptr, nullptr}};
   bind_new_type(L, CONNECTION_TYPE, meta, methods);

@@ -1,5 +1,6 @@
-/* connection.h - the userdata of a NATS connection. connection.c and values.c implement its
- * methods, and connection.c explains its two halves, `requests` and `messages`. */
+/* connection.h - the userdata of a NATS connection. connection.c opens and closes it, and explains
+ * its two halves, `requests` and `messages`. messages.c, lane.c and values.c have its other
+ * methods. */
 #ifndef HEARSAY_LIVE_CONNECTION_H
 #define HEARSAY_LIVE_CONNECTION_H
 
@@ -11,7 +12,12 @@
 
 #define CONNECTION_TYPE "live.connection"
 
-enum { SUBSCRIPTIONS_MAX = 8 };
+enum {
+  SUBSCRIPTIONS_MAX = 8,
+  SPENT_MAX = 256,
+  ANSWER_MS = 2000, /* the time in which a server must answer a request */
+  STALL_MS = 10000  /* a server that blocks us for about this long counts as lost */
+};
 
 struct subscription {
   const char *subject, *group; /* group may be NULL */
@@ -35,6 +41,11 @@ struct connection {
   _Atomic bool wants_to_write;
   _Atomic bool is_detached; /* the library has closed `messages` */
 
+  natsMsg *first;            /* the next message, once it has left its subscription; or NULL */
+  natsMsg *spent[SPENT_MAX]; /* the handled messages that wait to be destroyed together */
+  int spent_count;
+  size_t spent_bytes;
+
   int64_t openings; /* how often both halves have been opened */
   int64_t heard_us; /* when `messages` last had something to read */
   int failures;     /* the attempts to connect since the last pause */
@@ -42,6 +53,12 @@ struct connection {
   natsOptions *options; /* for the next try to open `messages`, or NULL */
   struct error trouble; /* why the server last closed or refused a connection, or empty */
 };
+
+/* Takes one step towards a working connection, so that the owner sees each loss. */
+void connection_restore(struct connection *c);
+
+/* The library's error, without its source location. */
+const char *connection_reason(natsStatus status);
 
 /* Pushes true; or nil and the library's error, without its source location. Returns the number of
  * values. */

@@ -66,20 +66,26 @@ static void replace_with_spaces(char *at, const char *end, char c)
     *at = ' ';
 }
 
+int processes_feed(struct process *p, struct slice text)
+{
+  if (p->in < 0)
+    return 0;
+  if (process_feed(p, text) != 0)
+    return -1;
+  char *end = p->input.data + p->input.length - 1;
+  replace_with_spaces(end - text.length, end, '\n');
+  replace_with_spaces(end - text.length, end, '\r');
+  return 0;
+}
+
 /*** Queues JSON for the program's input, as one line. `connection:wait` writes it.
  * @tparam string text
  * @treturn integer the bytes that are queued now */
 static int feed(lua_State *L)
 {
   struct process *p = bind_check_self(L, PROCESS_TYPE);
-  const struct slice text = bind_check_slice(L, 2);
-  if (p->in >= 0) {
-    if (process_feed(p, text) != 0)
-      return luaL_error(L, "out of memory");
-    char *end = p->input.data + p->input.length - 1;
-    replace_with_spaces(end - text.length, end, '\n');
-    replace_with_spaces(end - text.length, end, '\r');
-  }
+  if (processes_feed(p, bind_check_slice(L, 2)) != 0)
+    return luaL_error(L, "out of memory");
   lua_pushinteger(L, (lua_Integer)process_backlog(p));
   return 1;
 }
@@ -105,6 +111,11 @@ static int close_input(lua_State *L)
     (void)close(p->in);
   p->in = -1;
   return 0;
+}
+
+bool processes_is_skipping(const struct process *p)
+{
+  return ((const struct program *)p)->skipped > 0;
 }
 
 /* Drops the middle of an unfinished line that is too long. */

@@ -8,7 +8,7 @@
 --
 -- A message is a line as Maelstrom's nodes write them: `{"src": "n1", "dest": "n2", "body": {..}}`.
 -- A request of NATS has only the body, and so has its answer; there the name of the client is the
--- subject on which NATS expects the answer.
+-- subject on which NATS expects the answer. core/live/rules.h has the rules for those names.
 -- @module live.cluster
 
 local brief = require "hearsay.brief"
@@ -21,9 +21,6 @@ local services = require "sim.services"
 local system = require "sim.base.system"
 local urls = require "sim.base.urls"
 
-local INBOX = "^_INBOX%." -- where clients of NATS expect an answer
-local OTHER_INBOX = "_INBOX:" -- marks the name of a client that expects it somewhere else
-local PRIVATE = "hearsay-nodes." -- begins each private subject
 local NAME_BYTES = 244 -- the bucket's stream, KV_hearsay-NAME, may have 255
 
 local Cluster = {}
@@ -122,29 +119,23 @@ function cluster.try_to_join(opts)
 end
 
 -- Returns the subject; or nil if it would break the protocol, or has an empty part.
-local function checked(subject)
-  return live.is_subject(subject) and subject or nil
+local function subject_of(prefix, cluster_name, id)
+  local subject = ("%s%s.%s"):format(prefix, cluster_name, id)
+  return id:find("^[%w_.*-]+$") and live.is_subject(subject) and subject or nil
 end
 
 --- The public subject of a node, service or client.
 -- @tparam string id
 -- @treturn string; or nil when NATS can have no such subject
 function Cluster:subject(id)
-  return id:find("^[%w_.*-]+$") and checked(("hearsay.%s.%s"):format(self.name, id)) or nil
+  return subject_of(live.PUBLIC_PREFIX, self.name, id)
 end
 
 --- The private subject of a member, or of a host's process.
 -- @tparam string id
 -- @treturn string; or nil when NATS can have no such subject
 function Cluster:private_subject(id)
-  return id:find("^[%w_.*-]+$") and checked(("%s%s.%s"):format(PRIVATE, self.name, id)) or nil
-end
-
---- Whether a subject is private, in this cluster or in another.
--- @tparam string subject
--- @treturn boolean
-function cluster.is_private(subject)
-  return subject:sub(1, #PRIVATE) == PRIVATE
+  return subject_of(live.PRIVATE_PREFIX, self.name, id)
 end
 
 --- Whether a name is that of a member. A message on a public subject must not come from one.
@@ -162,43 +153,28 @@ function Cluster:remember(ids)
   end
 end
 
---- Whether a receiver is a client of NATS.
--- @tparam string dest
--- @treturn boolean
-function cluster.is_client(dest)
-  return dest:find("^_INBOX[.:]") ~= nil
-end
-
---- The name of a client of NATS, for `src` and `dest`.
--- @tparam string inbox the subject on which it expects the answer
--- @treturn string
-function cluster.client(inbox)
-  return inbox:find(INBOX) and inbox or OTHER_INBOX .. inbox
-end
-
 local NO_SUBJECT = ("a name in NATS has letters, digits, -, _ and ., and its subject at most %d "
   .. "bytes"):format(live.SUBJECT_BYTES)
 
 local FORBIDDEN_INBOX = ("a client's inbox cannot begin with $ or %s, or be a service's subject")
-  :format(PRIVATE)
-
-local function is_of_service(subject)
-  return lists.contains(services.names, subject:match("^hearsay%.[^.]+%.([^.]+)$") or "")
-end
+  :format(live.PRIVATE_PREFIX)
 
 -- Returns as connection:send.
 local function publish(self, dest, line, body)
   if self.subjects[dest] then
     return self.connection:send(self.subjects[dest], line)
+  elseif live.is_client(dest) then
+    local inbox, is_forbidden = live.inbox(dest, services.names)
+    if not inbox then
+      return nil, is_forbidden and FORBIDDEN_INBOX or NO_SUBJECT
+    end
+    return self.connection:send(inbox, body)
   end
-  local inbox = dest:find(INBOX) and dest or dest:match("^" .. OTHER_INBOX .. "(.*)")
-  local subject = inbox and checked(inbox) or not inbox and self:subject(dest)
+  local subject = self:subject(dest)
   if not subject then
     return nil, NO_SUBJECT
-  elseif subject:find("^%$") or cluster.is_private(subject) or inbox and is_of_service(inbox) then
-    return nil, FORBIDDEN_INBOX -- the client would publish there with our permissions
   end
-  return self.connection:send(subject, inbox and body or line)
+  return self.connection:send(subject, line)
 end
 
 --- What to do about a reply that is too long.

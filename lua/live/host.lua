@@ -297,8 +297,7 @@ function Host:run()
     or select(2, connection:subscribe(self.cluster:subject(self.id)))
   live.catch_signals()
   while not (self.is_over or self.failure) do
-    local goes_on, epoch = connection:wait(next_tick == 0 and 0 or 1, self.services.process,
-      self.program.child.process)
+    local goes_on, epoch = self.relay:wait(next_tick)
     local now = machine.now()
     self.is_over = not goes_on -- a signal came before we caught them
     lease:update(now, epoch)

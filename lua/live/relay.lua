@@ -13,6 +13,10 @@
 --
 -- A message whose type begins with `live_` is for the host, and not for its program. These are
 -- `live_status`, the greeting of live.peers, and the requests of live.faults.
+--
+-- While nothing stands in their way, the usual messages take the lane (core/live/lane.h), and never
+-- reach this module. `Relay:may_open_lane` must know each state in which one of them needs more
+-- than to be passed on and counted.
 -- @module live.relay
 
 local clusters = require "live.cluster"
@@ -44,6 +48,7 @@ local NO_MESSAGE = "it is not a message, and has no inbox for a reply"
 ---@field any_subject string the subject of requests that any ready node may serve
 ---@field takes_any boolean whether the host is subscribed to `any_subject`
 ---@field standby live.Standby
+---@field lane table the argument of `connection:carry`; see core/live/lane.c
 ---@field long_line? {bytes: integer, at: number} the latest message that NATS could not carry
 local Relay = {}
 Relay.__index = Relay
@@ -65,6 +70,8 @@ function relays.new(host)
       self.is_server[name] = true
     end
   end
+  self.lane = { id = host.id, private_subject = self.private_subject, counts = self.counts,
+    members = self.cluster.subjects, services = services.names }
   return self
 end
 
@@ -138,6 +145,33 @@ function Relay:refusal()
     why = host.program:why_not(true)
   end
   return why and errors.new("temporarily_unavailable", why) or nil
+end
+
+-- Whether each usual message would now simply be passed on.
+---@return boolean
+function Relay:may_open_lane()
+  local host, program = self.host, self.host.program
+  return program.has_answered and not program.setup.held and not self:refusal()
+    and not next(host.cuts) and not program.strangers:has_suspects()
+end
+
+--- Waits until the host has something to do. Meanwhile the lane carries the usual messages, if it
+--- may.
+---@param next_tick number when the host must run again, even if messages keep coming
+---@return boolean goes_on false when this program was asked to end
+---@return integer? epoch nil while there is no connection
+function Relay:wait(next_tick)
+  local host, connection, lane = self.host, self.cluster.connection, self.lane
+  local program, lease = host.program, host.lease
+  if not self:may_open_lane() then
+    return connection:wait(next_tick == 0 and 0 or 1, program.child.process, host.services.process)
+  end
+  lane.epoch, lane.ends_by = lease.epoch, lease.ends_by
+  lane.ends_at = math.min(next_tick, lease.ends_at)
+  lane.unanswered, lane.has_other_traffic = self.unanswered, program.has_other_traffic
+  local goes_on, epoch = connection:carry(lane, program.child.process, host.services.process)
+  self.unanswered, program.has_other_traffic = lane.unanswered, lane.has_other_traffic
+  return goes_on, epoch
 end
 
 ---@param line string
@@ -219,7 +253,7 @@ end
 ---@param body string
 ---@return table
 local function for_host(body)
-  return body:find('"live_', 1, true) and json.decode(body, false, true) or {}
+  return live.may_be_for_host(body) and json.decode(body, false, true) or {}
 end
 
 -- Passes a message that is no client's request to the program, or drops it.
@@ -308,7 +342,7 @@ function Relay:take_messages()
     if self.host.lease.successor then
       return
     elseif line then
-      self:admit(line, inbox)
+      self:admit(line, live.client(inbox))
     elseif is_private and inbox then -- live.status asks for the details
       connection:send(inbox, json.encode(report.of(self.host)))
     elseif is_private then
@@ -318,12 +352,12 @@ function Relay:take_messages()
       self:follow_state()
     elseif not inbox and subject == self.any_subject then
       self.drops:add(clusters.ANY, "it has no inbox for a reply")
-    elseif not inbox and not clusters.is_private(subject) then -- else it is live.claim's echo
+    elseif not inbox and not live.is_private(subject) then -- else it is live.claim's echo
       self:take_public(text)
     elseif inbox and inbox:find("[^!-~]") then
       self.drops:add(inbox, "an inbox has printable ASCII characters only")
     elseif inbox then
-      self:take_request(text, clusters.client(inbox))
+      self:take_request(text, live.client(inbox))
     end
   end
 end
@@ -358,7 +392,7 @@ function Relay:take_long_line(head, tail, length)
     self.cluster.connection:max_payload())
   self.drops:add(dest or "an unknown receiver", why)
   self.long_line = { bytes = length, at = machine.now() }
-  if dest and self.host.lease.is_valid and (request or clusters.is_client(dest)) then
+  if dest and self.host.lease.is_valid and (request or live.is_client(dest)) then
     local answer = clusters.long_reply_error(why)
     answer.in_reply_to = math.tointeger(tonumber(request or "1"))
     self:send_own(dest, answer)
@@ -390,7 +424,7 @@ end
 ---@param body string
 ---@return boolean
 local function is_call(dest, body)
-  if clusters.is_client(dest) and body:find('"in_reply_to"', 1, true) then
+  if live.is_client(dest) and body:find('"in_reply_to"', 1, true) then
     return false -- the usual reply, which we need not decode
   end
   return has_field(body, "msg_id") and not in_reply_to(body)

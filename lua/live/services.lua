@@ -64,11 +64,11 @@ end
 -- Returns nil; or the receiver of a message that was dropped, and why.
 local function serve(cluster, store, request, is_too_much)
   local name, text, inbox = request.subject:match("[^.]*$"), request.text, request.inbox
-  local src, _ = inbox and clusters.client(inbox)
+  local src, _ = inbox and live.client(inbox)
   if not inbox then
     src, _, text = live.envelope(text)
   end
-  if src and clusters.is_private(request.subject) and clusters.is_member(src) then
+  if src and live.is_private(request.subject) and clusters.is_member(src) then
     cluster:remember({ src })
   elseif src and clusters.is_member(src) then
     return name, "a message on the public subject claims to come from " .. src

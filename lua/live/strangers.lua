@@ -53,6 +53,12 @@ function Strangers:note_message(peer, text)
   end
 end
 
+--- Whether `note_message` needs to see the peers' messages.
+---@return boolean
+function Strangers:has_suspects()
+  return next(self.suspects) ~= nil
+end
+
 ---@param now number
 ---@return string[] ids
 function Strangers:list(now)

@@ -61,6 +61,58 @@ describe("a host of live", function()
     assert.same({ 0, 0 }, exchange())
   end)
 
+  describe("that waits", function()
+    local lane
+
+    before_each(function()
+      host.program:start()
+      host.program:take_answer('{"type":"init_ok"}')
+      function host.cluster.connection.carry(_, opened)
+        lane = opened
+        lane.unanswered, lane.has_other_traffic = lane.unanswered + 2, true
+      end
+    end)
+
+    local function opens_lane(next_tick)
+      lane = nil
+      host.relay:wait(next_tick or world.now + 1)
+      return lane ~= nil
+    end
+
+    it("invariant 3: opens the lane until the next tick, or the end of its lease", function()
+      assert.is_true(opens_lane())
+      assert.equal(world.now + 1, lane.ends_at)
+      assert.is_true(opens_lane(math.huge))
+      assert.same({ host.lease.ends_at, host.lease.ends_by, 1 },
+        { lane.ends_at, lane.ends_by, lane.epoch })
+    end)
+
+    it("keeps what a drain needs to know about the lane's messages", function()
+      opens_lane()
+      opens_lane()
+      assert.same({ 4, true }, { host.relay.unanswered, host.program.has_other_traffic })
+    end)
+
+    for state, enter in pairs({
+      ["without a lease"] = function() host.lease:update(world.now, nil) end,
+      ["in a drain"] = function() host.drain = {} end,
+      ["while NATS is congested"] = function() host.relay.is_congested = true end,
+      ["while its program is down"] = function() host.program.child.process = nil end,
+      ["while its program starts"] = function() host.program:start() end,
+      ["while its program awaits the topology"] = function() host.program.setup.held = {} end,
+      ["while its program's input is full"] = function() host.program.unread = 16 << 20 end,
+      ["while a link is cut"] = function() host.cuts.n1 = 1 end,
+      ["while a peer may be a stranger"] = function()
+        host.program.strangers:note_refusal(world.now, "n1", '"gossip"')
+      end,
+    }) do
+      it("keeps the lane closed " .. state, function()
+        enter()
+        assert.is_false(opens_lane())
+      end)
+    end
+  end)
+
   describe("whose program starts", function()
     local function start(topology)
       host.program.topology = topology

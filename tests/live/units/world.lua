@@ -166,7 +166,12 @@ local function fake_core(world)
   return {
     SUBJECT_BYTES = 900,
     MEASURES_VARIABLE = "MEASURES",
+    PUBLIC_PREFIX = "hearsay.",
+    PRIVATE_PREFIX = "hearsay-nodes.",
     is_subject = function() return true end,
+    is_client = function() return false end, -- these specs send only whole messages
+    is_other_traffic = function(body) return not body:find("raft_") end,
+    may_be_for_host = function() return true end,
     whoami = function() return "my.vm", 7 end,
     connect = function() return setmetatable({ world = world }, Connection) end,
     envelope = function(line)
