@@ -78,6 +78,20 @@ void bytes_free(struct bytes *b);
   return 0;
 }
 
+enum { BYTES_SHORT_RUN = 16 };
+
+/* Appends [run, stop) of a text that ends at `end`. The caller has reserved BYTES_SHORT_RUN bytes
+ * more than that, so a short run is one move of that size, which is faster than a call of memcpy. */
+ALWAYS_INLINE void bytes_put_run(struct bytes *b, const char *run, const char *stop,
+                                 const char *end)
+{
+  if (stop - run <= BYTES_SHORT_RUN && end - run >= BYTES_SHORT_RUN)
+    memcpy(b->data + b->length, run, BYTES_SHORT_RUN); // NOLINT: there is room, so there are data
+  else
+    memcpy(b->data + b->length, run, (size_t)(stop - run)); // NOLINT: the same
+  b->length += (size_t)(stop - run);
+}
+
 [[nodiscard]] ALWAYS_INLINE int bytes_append_slice(struct bytes *b, struct slice s)
 {
   return bytes_append(b, s.data, s.length);

@@ -57,12 +57,12 @@ static int check_pending(struct node *n, struct error *e)
   return 0;
 }
 
-/* Puts one more field in front of the closing brace. */
+/* Puts one more field in front of the closing brace. Its name is ours, and needs no escapes. */
 static int add_field(struct bytes *out, struct slice field, int64_t value)
 {
-  out->data[out->length - 1] = ',';
-  if (json_write_string(out, field) != 0 || bytes_append_byte(out, ':') != 0 ||
-      json_write_int(out, value) != 0)
+  out->length--;
+  if (bytes_append_slice(out, SLICE(",\"")) != 0 || bytes_append_slice(out, field) != 0 ||
+      bytes_append_slice(out, SLICE("\":")) != 0 || json_write_int(out, value) != 0)
     return -1;
   return bytes_append_byte(out, '}');
 }

@@ -192,15 +192,27 @@ int value_decode(lua_State *L, struct slice text, int flags, struct error *e)
 
 /* --- messages --------------------------------------------------------------- */
 
+/* As json_next_key, with a short cut for the keys that every envelope has. */
+ALWAYS_INLINE int next_envelope_key(struct json_reader *r, struct slice *key)
+{
+  const int more = json_next(r, '}');
+  if (more != 1)
+    return more;
+  if (json_take_key(r, SLICE("\"src\":"), key) || json_take_key(r, SLICE("\"dest\":"), key) ||
+      json_take_key(r, SLICE("\"body\":"), key) || json_take_key(r, SLICE("\"id\":"), key))
+    return 1;
+  return json_read_key(r, key);
+}
+
 /* Pushes src, dest and body in the order in which they come, and skips other fields. */
 static int push_parts(lua_State *L, struct json_reader *r, struct value_message *m)
 {
-  struct slice key;
+  struct slice key = {};
   struct number n;
   int top = 0, more;
   if (json_peek(r) != JSON_OBJECT || json_enter(r) != 0)
     return json_fail(r, r->text, "expected an object");
-  while ((more = json_next_key(r, &key)) == 1) {
+  while ((more = next_envelope_key(r, &key)) == 1) {
     int *index = slice_equal(key, SLICE("src"))    ? &m->src
                  : slice_equal(key, SLICE("dest")) ? &m->dest
                  : slice_equal(key, SLICE("body")) ? &m->body
@@ -211,7 +223,7 @@ static int push_parts(lua_State *L, struct json_reader *r, struct value_message 
     if (index == &m->body && kind != JSON_OBJECT)
       return json_fail(r, r->at, "expected \"body\" to be an object");
     if (index == nullptr || (index != &m->body && kind != JSON_STRING)) {
-      more = json_skip(r);
+      more = kind == JSON_NUMBER ? json_read_number(r, &n) : json_skip(r);
     } else {
       *index = ++top;
       more = kind == JSON_STRING ? push_value(L, r, kind, 0, &n)

@@ -1,5 +1,7 @@
 #include "wire/json_read.h"
 
+#include "wire/number.h"
+
 #include <math.h>
 #include <stdlib.h>
 
@@ -32,32 +34,20 @@ static inline int is_digit(const char *p, const char *end)
   return p < end && (unsigned)*p - '0' < 10;
 }
 
-enum { EXACT_DIGITS = 15 };
-
-/* The value of at most EXACT_DIGITS digits with a point. Both sides of the division are exact, so
- * it rounds as strtod does (Clinger, 1990). */
-static double short_decimal(const char *p, const char *end)
+/* Reads a number whose fraction or exponent begins at p, and whose digits so far make `digits`. Not
+ * inlined, to keep integers cheap. */
+[[gnu::noinline]] static int read_double(struct json_reader *r, const char *p, uint64_t digits,
+                                         double *out)
 {
-  int64_t digits = 0, scale = 0;
-  for (; p < end; p++) {
-    if (*p == '.') {
-      scale = 1;
-    } else {
-      digits = digits * 10 + (*p - '0');
-      scale *= 10;
-    }
-  }
-  return (double)digits / (double)scale;
-}
-
-/* Reads a number whose fraction or exponent begins at p. Not inlined, to keep integers cheap. */
-[[gnu::noinline]] static int read_double(struct json_reader *r, const char *p, double *out)
-{
+  const bool is_negative = *r->at == '-';
+  const ptrdiff_t whole = digits == 0 && p - r->at <= 2 ? 0 : p - r->at - is_negative;
+  ptrdiff_t decimals = 0;
   if (p < r->end && *p == '.') {
-    if (!is_digit(++p, r->end))
+    const char *fraction = ++p;
+    p = json_take_digits(p, r->end, &digits);
+    decimals = p - fraction;
+    if (decimals == 0)
       return json_fail(r, p, "expected a digit after '.'");
-    while (is_digit(p, r->end))
-      p++;
   }
   if (p < r->end && (*p == 'e' || *p == 'E')) {
     p++;
@@ -67,8 +57,9 @@ static double short_decimal(const char *p, const char *end)
       return json_fail(r, p, "expected a digit in the exponent");
     while (is_digit(p, r->end))
       p++;
-  } else if (*r->at != '-' && p - r->at <= EXACT_DIGITS) {
-    *out = short_decimal(r->at, p);
+  } else if (whole + decimals <= NUMBER_DECIMAL_DIGITS) {
+    const double size = number_from_decimal(digits, (int)decimals);
+    *out = is_negative ? -size : size;
     r->at = p;
     return 0;
   }
@@ -83,13 +74,12 @@ static double short_decimal(const char *p, const char *end)
   return 0;
 }
 
-int json_read_number(struct json_reader *r, struct number *out)
+int json_read_any_number(struct json_reader *r, struct number *out)
 {
   const int is_negative = *r->at == '-';
-  const char *digits = r->at + is_negative, *p = digits;
+  const char *digits = r->at + is_negative;
   uint64_t value = 0;
-  for (uint64_t digit; p < r->end && (digit = (unsigned char)*p - (uint64_t)'0') < 10; p++)
-    value = value * 10 + digit;
+  const char *p = json_take_digits(digits, r->end, &value);
   if (p == digits)
     return json_fail(r, p, "expected a digit");
   if (*digits == '0' && p - digits > 1)
@@ -97,7 +87,7 @@ int json_read_number(struct json_reader *r, struct number *out)
   *out = (struct number){.integer = (int64_t)(is_negative ? 0 - value : value)};
   if ((p < r->end && (*p == '.' || *p == 'e' || *p == 'E')) || (is_negative && *digits == '0')) {
     out->is_double = 1;
-    return read_double(r, p, &out->real);
+    return read_double(r, p, value, &out->real);
   }
   if (p - digits > 18 && (p - digits > 19 || value > (uint64_t)INT64_MAX + (uint64_t)is_negative)) {
     if (!r->takes_wide)
@@ -130,11 +120,11 @@ static int32_t unicode_escape(const char *p, const char *end)
  * length, or 0 with the reason in *why. */
 static size_t decode_escape(const char **cursor, const char *end, char *out, const char **why)
 {
-  static const char names[] = "\"\\/bfnrt", meanings[] = "\"\\/\b\f\n\r\t";
+  static const char meanings[256] = {['"'] = '"',  ['\\'] = '\\', ['/'] = '/',  ['b'] = '\b',
+                                     ['f'] = '\f', ['n'] = '\n',  ['r'] = '\r', ['t'] = '\t'};
   const char *p = *cursor;
-  const char *name = end - p >= 2 ? memchr(names, p[1], sizeof names - 1) : nullptr;
-  if (name != nullptr) {
-    *out = meanings[name - names];
+  if (end - p >= 2 && meanings[(unsigned char)p[1]] != '\0') {
+    *out = meanings[(unsigned char)p[1]];
     *cursor = p + 2;
     return 1;
   }
@@ -165,15 +155,14 @@ int json_read_mixed_string(struct json_reader *r, struct slice *out)
   int has_escapes = 0;
   scratch->length = 0;
   while ((p = utf8_text_end(p, r->end)) < r->end && *p == '\\') {
-    char decoded[4];
     has_escapes = 1;
-    if (bytes_append(scratch, run, (size_t)(p - run)) != 0)
+    if (bytes_reserve(scratch, (size_t)(p - run) + BYTES_SHORT_RUN) != 0)
       return json_fail(r, p, "out of memory");
-    size_t length = decode_escape(&p, r->end, decoded, &why);
+    bytes_put_run(scratch, run, p, r->end);
+    const size_t length = decode_escape(&p, r->end, scratch->data + scratch->length, &why);
     if (length == 0)
       return json_fail(r, p, why);
-    if (bytes_append(scratch, decoded, length) != 0)
-      return json_fail(r, p, "out of memory");
+    scratch->length += length;
     run = p;
   }
   if (p == r->end)
@@ -193,16 +182,6 @@ int json_read_mixed_string(struct json_reader *r, struct slice *out)
 }
 
 /* --- arrays and objects ---------------------------------------------------- */
-
-int json_enter(struct json_reader *r)
-{
-  if (r->depth_left == 0)
-    return json_fail(r, r->at, "nested too deeply");
-  r->depth_left--;
-  r->is_first = 1;
-  r->at++;
-  return 0;
-}
 
 int json_skip(struct json_reader *r)
 {

@@ -97,10 +97,31 @@ ALWAYS_INLINE enum json_kind json_peek(struct json_reader *r)
 
 /* Each reads a value of the kind that json_peek has returned. They return 0, or -1 on an error. A
  * string is valid until the next string or number is read. */
-[[nodiscard]] int json_read_number(struct json_reader *r, struct number *out);
+[[nodiscard]] int json_read_any_number(struct json_reader *r, struct number *out);
 [[nodiscard]] int json_read_word(struct json_reader *r, enum json_kind kind);
 [[nodiscard]] int json_read_mixed_string(struct json_reader *r,
                                          struct slice *out); /* with escapes, or not ASCII */
+
+/* Adds the digits at p to the end of *value, which may wrap around. Returns where they end. */
+ALWAYS_INLINE const char *json_take_digits(const char *p, const char *end, uint64_t *value)
+{
+  for (uint64_t digit; p < end && (digit = (unsigned char)*p - (uint64_t)'0') < 10; p++)
+    *value = *value * 10 + digit;
+  return p;
+}
+
+/* Reads the usual number itself: a positive integer, in an array or object, that surely fits. */
+[[nodiscard]] ALWAYS_INLINE int json_read_number(struct json_reader *r, struct number *out)
+{
+  uint64_t value = 0;
+  const char *p = json_take_digits(r->at, r->end, &value);
+  if (!USUALLY(p != r->at && p != r->end && p - r->at <= 18 && *r->at != '0' &&
+               (*p == ',' || *p == '}' || *p == ']')))
+    return json_read_any_number(r, out);
+  *out = (struct number){.integer = (int64_t)value};
+  r->at = p;
+  return 0;
+}
 
 ALWAYS_INLINE int json_read_string(struct json_reader *r, struct slice *out)
 {
@@ -113,7 +134,15 @@ ALWAYS_INLINE int json_read_string(struct json_reader *r, struct slice *out)
 }
 
 /* Goes into the array or object that comes next. Returns 0, or -1 when it is nested too deeply. */
-[[nodiscard]] int json_enter(struct json_reader *r);
+[[nodiscard]] ALWAYS_INLINE int json_enter(struct json_reader *r)
+{
+  if (r->depth_left == 0)
+    return json_fail(r, r->at, "nested too deeply");
+  r->depth_left--;
+  r->is_first = 1;
+  r->at++;
+  return 0;
+}
 
 /* Moves on inside an array or object, which ends with `close`. Returns 1 if more follows; 0 at the
  * end, which it consumes; or -1 on an error. */
@@ -137,12 +166,9 @@ ALWAYS_INLINE int json_read_string(struct json_reader *r, struct slice *out)
   return 1;
 }
 
-/* The same for an object, and reads the next key. Its value follows. */
-[[nodiscard]] ALWAYS_INLINE int json_next_key(struct json_reader *r, struct slice *key)
+/* Reads the key that json_next has announced, and its colon. Returns 1, or -1 on an error. */
+[[nodiscard]] ALWAYS_INLINE int json_read_key(struct json_reader *r, struct slice *key)
 {
-  int more = json_next(r, '}');
-  if (more != 1)
-    return more;
   if (json_next_byte(r) != '"')
     return json_fail(r, r->at, "expected a key");
   r->key = r->at;
@@ -152,6 +178,26 @@ ALWAYS_INLINE int json_read_string(struct json_reader *r, struct slice *out)
     return json_fail(r, r->at, "expected ':' after a key");
   r->at++;
   return 1;
+}
+
+/* As json_next for an object, and reads the next key. Its value follows. */
+[[nodiscard]] ALWAYS_INLINE int json_next_key(struct json_reader *r, struct slice *key)
+{
+  const int more = json_next(r, '}');
+  return more == 1 ? json_read_key(r, key) : more;
+}
+
+/* Reads the key that json_next has announced, if it is spelled exactly as `quoted`, which includes
+ * the quotes and the colon. This is a short cut in front of json_read_key. */
+[[nodiscard]] ALWAYS_INLINE bool json_take_key(struct json_reader *r, struct slice quoted,
+                                               struct slice *key)
+{
+  if ((size_t)(r->end - r->at) < quoted.length || memcmp(r->at, quoted.data, quoted.length) != 0)
+    return false;
+  *key = (struct slice){quoted.data + 1, quoted.length - 3};
+  r->key = r->at;
+  r->at += quoted.length;
+  return true;
 }
 
 /* Checks and skips a whole value. Returns 0 or -1. */

@@ -5,16 +5,22 @@
 
 #include <string.h>
 
-static int write_escape(struct bytes *out, unsigned char c)
+enum { LONGEST_ESCAPE = 6 };
+
+/* Appends the escape of an ASCII character, for which there is room. */
+static void put_escape(struct bytes *out, unsigned char c)
 {
   static const char hex[] = "0123456789abcdef";
-  static const char escaped[] = "\"\\\b\f\n\r\t", names[] = "\"\\bfnrt";
-  const char *known = memchr(escaped, c, sizeof escaped - 1);
-  char text[] = {'\\', 'u', '0', '0', hex[c >> 4], hex[c & 15]};
-  if (known == nullptr)
-    return bytes_append(out, text, sizeof text);
-  text[1] = names[known - escaped];
-  return bytes_append(out, text, 2);
+  static const char names[128] = {['"'] = '"',  ['\\'] = '\\', ['\b'] = 'b', ['\f'] = 'f',
+                                  ['\n'] = 'n', ['\r'] = 'r',  ['\t'] = 't'};
+  char *to = out->data + out->length;
+  if (names[c] != '\0') {
+    memcpy(to, (char[]){'\\', names[c]}, 2);
+    out->length += 2;
+  } else {
+    memcpy(to, (char[]){'\\', 'u', '0', '0', hex[c >> 4], hex[c & 15]}, LONGEST_ESCAPE);
+    out->length += LONGEST_ESCAPE;
+  }
 }
 
 /* Writes a string that may need escapes. Not inlined, which makes plain strings cheaper. */
@@ -23,13 +29,18 @@ static int write_escape(struct bytes *out, unsigned char c)
   const size_t before = out->length;
   int result = bytes_append_byte(out, '"');
   for (size_t i = 0; i < string.length && result == 0; i++) {
-    const char *run = string.data + i, *stop = utf8_text_end(run, string.data + string.length);
+    const char *run = string.data + i, *end = string.data + string.length;
+    const char *stop = utf8_text_end(run, end);
     i += (size_t)(stop - run);
-    result = bytes_append(out, run, (size_t)(stop - run));
-    if (result != 0 || i == string.length)
+    static_assert((int)LONGEST_ESCAPE <= (int)BYTES_SHORT_RUN);
+    result = bytes_reserve(out, (size_t)(stop - run) + BYTES_SHORT_RUN);
+    if (result != 0)
+      break;
+    bytes_put_run(out, run, stop, end);
+    if (stop == end)
       break;
     if ((unsigned char)*stop < 0x80)
-      result = write_escape(out, (unsigned char)*stop);
+      put_escape(out, (unsigned char)*stop);
     else
       result = is_lenient ? bytes_append_byte(out, '?') : JSON_UNENCODABLE;
   }

@@ -11,6 +11,12 @@
 /* Bytes that are enough for the text of any int64_t, and of any double. */
 enum { NUMBER_INT_MAX = 20, NUMBER_DOUBLE_MAX = 32 };
 
+/* 64 bits hold any number of this many digits. */
+enum { NUMBER_DECIMAL_DIGITS = 19 };
+
+/* The double nearest to digits / 10^decimals, for at most NUMBER_DECIMAL_DIGITS decimals. */
+double number_from_decimal(uint64_t digits, int decimals);
+
 /* Whether the whole text is a 64-bit integer. If so, *out is its value. */
 int number_is_int(struct slice text, int64_t *out);
 

@@ -41,14 +41,14 @@ size_t utf8_encode(char *out, uint32_t c)
   return length;
 }
 
-const char *utf8_text_end(const char *p, const char *end)
+const char *utf8_mixed_end(const char *p, const char *end)
 {
   for (;;) {
     size_t length = 0;
-    p = utf8_plain_end(p, end);
     while (p < end && (length = utf8_sequence(p, end)) != 0)
       p += length;
     if (p == end || !utf8_is_plain(*p))
       return p;
+    p = utf8_plain_end(p, end);
   }
 }

@@ -24,9 +24,8 @@ size_t utf8_printable(const char *text, const char *end);
 /* Writes a code point (at most 4 bytes) and returns its length. */
 size_t utf8_encode(char *out, uint32_t code_point);
 
-/* The first byte in [p, end) that a JSON string cannot carry as it is, or end: a quote, a
- * backslash, a control character, or the beginning of bad UTF-8. */
-const char *utf8_text_end(const char *p, const char *end);
+/* The part of utf8_text_end for text beyond ASCII. */
+const char *utf8_mixed_end(const char *p, const char *end);
 
 /* Whether a byte is ASCII that a JSON string carries as it is. */
 static inline int utf8_is_plain(char byte)
@@ -64,6 +63,14 @@ static inline const char *utf8_plain_end(const char *p, const char *end)
   while (p < end && utf8_is_plain(*p))
     p++;
   return p;
+}
+
+/* The first byte in [p, end) that a JSON string cannot carry as it is, or end: a quote, a
+ * backslash, a control character, or the beginning of bad UTF-8. */
+static inline const char *utf8_text_end(const char *p, const char *end)
+{
+  p = utf8_plain_end(p, end);
+  return p == end || (unsigned char)*p < 0x80 ? p : utf8_mixed_end(p, end);
 }
 
 #endif

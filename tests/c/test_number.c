@@ -339,6 +339,68 @@ TEST(millionths_have_the_text_of_printf)
   }
 }
 
+/* The text of a double by the C library alone: the fewest of 15 to 17 digits that read back. */
+static void write_by_library(char *out, double value)
+{
+  for (int digits = 15; digits <= 17; digits++) {
+    (void)sprintf(out, "%.*g", digits, value);
+    if (strtod(out, NULL) == value)
+      break;
+  }
+  if (strpbrk(out, ".e") == NULL)
+    memcpy(out + strlen(out), ".0", 3);
+}
+
+static void assert_as_the_library(double value)
+{
+  char text[NUMBER_DOUBLE_MAX + 1], expected[NUMBER_DOUBLE_MAX + 1];
+  text[number_write_double(text, value)] = '\0';
+  write_by_library(expected, value);
+  assert_string_equal(text, expected);
+  assert_same_double(read_double(text), value, text);
+}
+
+TEST(doubles_without_an_exponent_have_the_text_of_printf)
+{
+  struct rng r;
+  rng_init(&r, 7, "plain doubles");
+  for (int i = 0; i < 100000; i++) {
+    /* Few bits make ties between two decimal texts likely. */
+    const uint64_t mantissa = (rng_next(&r) >> 11 | 1ULL << 52) & UINT64_MAX << rng_below(&r, 53);
+    const double value = ldexp((double)mantissa, (int)rng_below(&r, 68) - 68);
+    assert_as_the_library(i % 2 == 0 ? value : -value);
+  }
+}
+
+TEST(the_neighbours_of_powers_have_the_text_of_printf)
+{
+  for (int power = -20; power <= 56; power++)
+    for (uint64_t step = 0; step <= 40; step++) {
+      char ten[16];
+      (void)snprintf(ten, sizeof ten, "1e%d", power);
+      assert_as_the_library(double_of(bits_of(strtod(ten, NULL)) + step - 20));
+      assert_as_the_library(double_of(bits_of(ldexp(1, power)) + step - 20));
+    }
+}
+
+/* Such a text is halfway between two doubles, or one in its last digit away from there. */
+TEST(decimals_near_a_tie_are_read_as_the_library_does)
+{
+  struct rng r;
+  rng_init(&r, 8, "ties");
+  for (int i = 0; i < 50000; i++) {
+    const int decimals = 1 + (int)rng_below(&r, 3);
+    const uint64_t halves = rng_next(&r) >> 10 | 1ULL << 53 | 1;
+    const uint64_t scale = decimals == 1 ? 10 : decimals == 2 ? 100 : 1000;
+    const uint64_t digits = halves * (scale >> decimals) + rng_below(&r, 3) - 1;
+    char text[32];
+    const int length = snprintf(text, sizeof text, "%llu", (unsigned long long)digits);
+    memmove(text + length - decimals + 1, text + length - decimals, (size_t)decimals + 1);
+    text[length - decimals] = '.';
+    assert_same_double(read_double(text), strtod(text, NULL), text);
+  }
+}
+
 TEST(the_locale_does_not_matter)
 {
   static const char *const names[] = {"de_DE.UTF-8", "fr_FR.UTF-8", "de_DE.utf8", "fr_FR.utf8",
