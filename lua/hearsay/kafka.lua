@@ -42,6 +42,11 @@ local FUNCTIONS = {
   committed = { "function" }, committed_all = { "function" },
 }
 
+-- Every reply has room for a number under a key of this many bytes.
+local SHORT_KEY <const> = 32
+
+local check_memory, math_type = intake.check_memory, math.type
+
 local kafka = {}
 
 local function refuse(body, expected, got)
@@ -131,11 +136,14 @@ function kafka.serve(script, ...)
   end
 
   node.on("send", { key = "string", msg = "any" }, function(msg)
-    check_message(msg.body)
-    intake.check_memory()
-    local offset, err = given("send")(msg.body.key, msg.body.msg, msg)
-    if offset then
-      node.claim("the message at offset", offset, "of key", msg.body.key, msg.body.msg)
+    local key, value = msg.body.key, msg.body.msg
+    if not math_type(value) or #key > SHORT_KEY then
+      check_message(msg.body)
+    end
+    check_memory()
+    local offset, err = (script.send or given("send"))(key, value, msg)
+    if offset and node.is_checked then
+      node.claim("the message at offset", offset, "of key", key, value)
     end
     return offset and { type = "send_ok", offset = offset }, err
   end)

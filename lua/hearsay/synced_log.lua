@@ -39,6 +39,7 @@ local is_taken = {} ---@type table<string, true?> the names of the logs on disk
 ---@class hearsay.synced_log.Logs
 ---@field logs hearsay.log.log the underlying logs, which include the unsynced changes
 ---@field keep number
+---@field has_file boolean
 ---@field made_at? string the file and line at which the script created the logs, for errors
 ---@field ends table<string, integer> for each key that was appended to: all of its entries below
 ---   this offset are on disk
@@ -59,7 +60,7 @@ function synced_log.new(options, ...)
   local given = take_options("synced_log.new", OPTIONS, options or {})
   local file = given.file or node.has_disk and given.name .. ".log"
   local self = setmetatable({ logs = file and UNOPENED or log.new(), keep = given.keep,
-    ends = {}, commits = {}, made_at = misuse.caller() }, Logs)
+    has_file = not not file, ends = {}, commits = {}, made_at = misuse.caller() }, Logs)
   if file and node.id then
     error("synced_log.new: call it in the script's main part, since the file opens at init", 2)
   elseif file and is_taken[file] then
@@ -96,8 +97,13 @@ function Logs:append(key, value, surplus)
     refuse(self, "append", "a string as the key", key)
   elseif value == nil then
     refuse(self, "append", "a value", value)
+  elseif not utf8.len(key) then
+    expect.encodable("logs:append", "a key", key)
   end
-  expect.encodable("logs:append", "a key", key)
+  if not self.has_file then -- nothing is ever unsynced, and such a log does its own checks
+    local offset, why = self.logs:append(key, value)
+    return offset or error(why, 0)
+  end
   intake.check_entry(value)
   intake.check_memory()
   local logs, ends = self.logs, self.ends
