@@ -10,7 +10,7 @@
   bench-large variant-tables test-planted-bugs test-raft-libraries test-false-alarms test-recovery \
   test-mutants test-combinations test-faults test-checkers test-typos test-crashes test-soak test-nats \
   test-reboots test-multi-host test-cut-links test-compatibility test-upgrade test-determinism test-valgrind dist \
-  rockspec cross test-debian test-dist fuzz-programs
+  tarball rockspec cross test-debian test-dist fuzz-programs
 
 # These store runs, and do not go through scripts/env, which says why this is set.
 test-page test-published-bugs test-typos: export HEARSAY_CHECK_STORE = 1
@@ -366,18 +366,39 @@ install-rock: $(EXECUTABLES)
 
 # The packages are built in a folder of their own, with GCC's hardening. By callgrind, that costs a
 # message 1 % more instructions. We leave out the zeroing of local variables, which would make it 3 %.
-HARDENING = $(if $(shell $(CC) -dM -E - </dev/null | grep __clang__),, \
-  -fhardened -Wno-hardened -ftrivial-auto-var-init=uninitialized)
+IS_CLANG = $(shell $(CC) -dM -E - </dev/null | grep __clang__)
+HARDENING = $(if $(IS_CLANG),,-fhardened -Wno-hardened -ftrivial-auto-var-init=uninitialized)
+HARDENED = NATIVE=$(BUILD)-hardened/native CFLAGS="$(CFLAGS) $(HARDENING)"
+
+# The tarball has a Lua of its own, so GCC can optimise it together with the host, by a profile of
+# scripts/package/train. Code that the training does not reach is optimised as usual.
+TUNED = $(HARDENED) BUILD=$(BUILD)-tuned LUA_FROM=source
+GCC_AR = $(if $(findstring gcc,$(CC)),$(subst gcc,gcc-ar,$(CC)),gcc-ar)
+PROFILE = $(CURDIR)/$(BUILD)-tuned/profile
+WITH_PROFILE = AR=$(GCC_AR) TUNING="-flto=auto -ffp-contract=off \
+  -fprofile-use=$(PROFILE) -fprofile-partial-training -fprofile-correction -Wno-missing-profile"
 
 dist: ## write a tarball, a .deb, a rockspec and a Homebrew formula into build/dist
 	@scripts/deps build dist
-	@$(MAKE) -s BUILD=$(BUILD)-hardened NATIVE=$(BUILD)-hardened/native CFLAGS="$(CFLAGS) $(strip $(HARDENING))" packages
-
-.PHONY: packages
-packages: $(PORTABLE) $(PACKAGED) rockspec
-	@scripts/package/tarball $(PORTABLE)
+	@$(MAKE) -s tarball rockspec
 	@scripts/package/formula "$(GIT_URL)"
-	@! command -v dpkg-deb >/dev/null || scripts/package/deb $(BUILD)/hearsay $(BUILD)/hearsay-live-portable
+	@! command -v dpkg-deb >/dev/null || $(MAKE) -s $(HARDENED) BUILD=$(BUILD)-hardened pack-deb
+
+tarball: ## write only the tarball
+	@scripts/deps build dist
+	@rm -rf "$(PROFILE)" $(BUILD)-tuned/options
+	@$(if $(IS_CLANG),,$(MAKE) -s $(TUNED) TUNING="-fprofile-generate=$(PROFILE)" train)
+	@$(MAKE) -s $(TUNED) $(if $(IS_CLANG),,$(WITH_PROFILE)) pack-tarball
+
+.PHONY: train pack-tarball pack-deb
+train: $(BUILD)/hearsay
+	@scripts/isolated scripts/package/train $<
+
+pack-tarball: $(PORTABLE)
+	@scripts/package/tarball $^
+
+pack-deb: $(BUILD)/hearsay $(BUILD)/hearsay-live-portable
+	@scripts/package/deb $^
 
 rockspec: ## write a rockspec for luarocks install into build/dist (GIT_URL: by default, origin's)
 	@scripts/package/rockspec "$(GIT_URL)"
