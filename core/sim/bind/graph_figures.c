@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-enum { ROWS_ARGUMENT = 1, TICK_ARGUMENT = 2 };
+enum { ROWS_ARGUMENT = 1, TICK_ARGUMENT = 2, SOURCES_ARGUMENT = 3 };
 enum { STEPS_PER_TICK = 1 << 22 }; /* links that we follow between two calls of the callback */
 
 /* The neighbours of node i are ends[starts[i]] up to, but without, ends[starts[i + 1]]. */
@@ -32,7 +32,7 @@ static size_t degree_of(const struct graph *g, uint32_t node)
 static struct graph read_rows(lua_State *L)
 {
   luaL_checktype(L, ROWS_ARGUMENT, LUA_TTABLE);
-  lua_settop(L, TICK_ARGUMENT);
+  lua_settop(L, SOURCES_ARGUMENT);
   struct graph g = {.count = (uint32_t)lua_rawlen(L, ROWS_ARGUMENT)};
   g.starts = push_array(L, (size_t)g.count + 1, sizeof *g.starts);
   for (uint32_t node = 0; node < g.count; node++) {
@@ -130,8 +130,9 @@ static int rows(lua_State *L)
 
 /* --- Distances -------------------------------------------------------------------------------- */
 
-/* We run a breadth-first search from every node. A batch of searches runs together, each as one bit
- * of a set, so searches that reach a node at the same distance follow its links only once. */
+/* We run a breadth-first search from each of the given nodes. A batch of searches runs together,
+ * each as one bit of a set, so searches that reach a node at the same distance follow its links only
+ * once. */
 enum { WORDS = 4, BATCH = 64 * WORDS };
 
 struct sources {
@@ -157,15 +158,20 @@ static uint64_t count_bits(uint64_t bits)
   return ((bits + (bits >> 4)) & 0x0f0f0f0f0f0f0f0f) * 0x0101010101010101 >> 56;
 }
 
-static void start_batch(struct search *s, uint32_t first)
+/* Starts the searches from the next of `count` sources. Raises. */
+static void start_batch(lua_State *L, struct search *s, uint32_t first, uint32_t count)
 {
   memset(s->reached, 0, s->g.count * sizeof *s->reached);
   s->progress.nodes_done = first;
-  s->front_count = s->g.count - first < BATCH ? s->g.count - first : BATCH;
+  s->front_count = count - first < BATCH ? count - first : BATCH;
   for (uint32_t i = 0; i < s->front_count; i++) {
-    s->reached[first + i].words[i / 64] = UINT64_C(1) << i % 64;
-    s->front[i] = first + i;
-    s->fresh[i] = s->reached[first + i];
+    lua_rawgeti(L, SOURCES_ARGUMENT, first + i + 1); // source
+    const lua_Integer source = lua_tointeger(L, -1);
+    luaL_argcheck(L, source >= 1 && source <= s->g.count, SOURCES_ARGUMENT, "no such node");
+    lua_pop(L, 1);
+    s->reached[source - 1].words[i / 64] = UINT64_C(1) << i % 64;
+    s->front[i] = (uint32_t)source - 1;
+    s->fresh[i] = s->reached[source - 1];
   }
 }
 
@@ -222,10 +228,14 @@ static uint64_t advance_front(struct search *s)
   return pairs;
 }
 
+/* Returns the longest and the mean distance from the sources, and a node at the longest. */
 static int distances(lua_State *L)
 {
   struct search s = {.g = read_rows(L), .progress = {.L = L}};
   const size_t count = s.g.count;
+  luaL_checktype(L, SOURCES_ARGUMENT, LUA_TTABLE);
+  const uint32_t source_count = (uint32_t)lua_rawlen(L, SOURCES_ARGUMENT);
+  luaL_argcheck(L, source_count <= count, SOURCES_ARGUMENT, "more sources than nodes");
   s.reached = push_array(L, count, sizeof *s.reached);
   s.arriving = push_array(L, count, sizeof *s.arriving);
   s.targets = push_array(L, count + 1, sizeof *s.targets);
@@ -233,15 +243,18 @@ static int distances(lua_State *L)
   s.front = push_array(L, count, sizeof *s.front);
   s.fresh = push_array(L, count, sizeof *s.fresh);
   uint64_t diameter = 0, sum = 0, all_pairs = 0;
-  for (uint32_t first = 0; first < count; first += BATCH) {
-    start_batch(&s, first);
+  uint32_t farthest = 0;
+  for (uint32_t first = 0; first < source_count; first += BATCH) {
+    start_batch(L, &s, first, source_count);
     for (uint64_t distance = 1; s.front_count > 0; distance++) {
       follow_links(&s);
       const uint64_t pairs = advance_front(&s);
       sum += pairs * distance;
       all_pairs += pairs;
-      if (pairs > 0 && distance > diameter)
+      if (pairs > 0 && distance > diameter) {
         diameter = distance;
+        farthest = s.front[0];
+      }
     }
   }
   lua_pushinteger(L, (lua_Integer)diameter);
@@ -249,7 +262,8 @@ static int distances(lua_State *L)
     lua_pushnumber(L, (double)sum / (double)all_pairs);
   else
     lua_pushinteger(L, 0);
-  return 2;
+  lua_pushinteger(L, farthest + 1);
+  return 3;
 }
 
 /* --- Clustering ------------------------------------------------------------------------------- */

@@ -36,6 +36,8 @@ local topology = {
     "Prints a graph's degree, diameter, mean path and clustering, and its single points of "
       .. "failure. NAME and FILE are as for --topology. For DIR, the folder of a run, it uses the "
       .. "links over which values really travelled.",
+    "Above 10,000 nodes, it follows the paths from a sample of the nodes. The mean path is then an "
+      .. "estimate, and the diameter a lower bound. In JSON, path-sources is the sample's size.",
   },
   examples = {
     { "a random graph", "topology random:4 --node-count 1000" },
@@ -219,6 +221,7 @@ local function measure(drawing)
   return {
     name = drawing.name, nodes = #rows, links = figures.link_count(rows), parts = parts,
     degree = figures.degree(rows), diameter = diameter, ["mean-path"] = mean,
+    ["path-sources"] = figures.source_count(rows),
     clustering = with_progress("measuring the clustering", figures.clustering, rows),
     ["cut-nodes"] = lists.map(figures.cut_nodes(rows), function(i) return drawing.ids[i] end),
   }
@@ -230,10 +233,12 @@ local function render(drawing)
   local found = measure(drawing)
   local degree, cut = found.degree, figures.cut_nodes(drawing.rows)
   local within = found.parts > 1 and ", within each connected part" or ""
+  local is_sampled = found["path-sources"] < found.nodes
   local rows = {
     { "Degree", ("min %d, mean %.2f, max %d"):format(degree.min, degree.mean, degree.max) },
-    { "Diameter", format.count(found.diameter, "hop") .. within },
-    { "Mean path", ("%.2f hops%s"):format(found["mean-path"], within) },
+    { "Diameter", (is_sampled and "at least " or "") .. format.count(found.diameter, "hop") .. within },
+    { "Mean path", ("%s%.2f hops%s"):format(is_sampled and "about " or "", found["mean-path"],
+      within) },
     { "Clustering", ("%.4f"):format(found.clustering) },
     { "Single points of failure", cut[1] and graph.listed(cut, drawing.ids) or "none" },
   }
@@ -242,6 +247,10 @@ local function render(drawing)
     format.count(found.links, "link")))
   for _, row in ipairs(rows) do
     page:line(format.pad(row[1], LABEL) .. format.clean(row[2]))
+  end
+  if is_sampled then
+    page:row("Estimates", ("The diameter and the mean path come from a sample of %s.")
+      :format(format.count(found["path-sources"], "node")), { indent = LABEL })
   end
   for i, note in ipairs(drawing.notes or {}) do
     page:row(i == 1 and "The file" or "", note, { indent = LABEL })

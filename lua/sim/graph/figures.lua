@@ -4,6 +4,10 @@
 -- @module sim.graph.figures
 
 local core = require "hearsay.graph_figures"
+local random_graphs = require "hearsay.topology.random_graphs"
+
+local EXACT_NODES = 10000 -- a search from every node costs the square of their number
+local SAMPLE = 256
 
 local figures = {}
 
@@ -50,6 +54,14 @@ function figures.part_count(rows)
   return count
 end
 
+--- Returns from how many nodes `distances` searches. If that is not all of them, the mean distance
+--- is an estimate, and the diameter is a lower bound.
+---@param rows sim.graph.Rows
+---@return integer
+function figures.source_count(rows)
+  return #rows <= EXACT_NODES and #rows or SAMPLE
+end
+
 --- Returns the longest and the mean distance, in hops, over all pairs of connected nodes.
 ---@param rows sim.graph.Rows
 ---@param tick? fun(done: integer) is called periodically with the number of nodes done. It may
@@ -57,7 +69,20 @@ end
 ---@return integer diameter
 ---@return number mean
 function figures.distances(rows, tick)
-  return core.distances(rows, tick)
+  -- Divide the nodes into equal ranges, and draw one source from each.
+  local count, random, sources = figures.source_count(rows), random_graphs.stream(1), {}
+  for i = 1, count do
+    local before = (i - 1) * #rows // count
+    sources[i] = before + random(i * #rows // count - before)
+  end
+  local function report(done)
+    return tick and tick(done * #rows // count)
+  end
+  local diameter, mean, farthest = core.distances(rows, report, sources)
+  if count < #rows then -- one more search, from the rim, makes the diameter of a tree exact
+    diameter = core.distances(rows, nil, { farthest })
+  end
+  return diameter, mean
 end
 
 --- Returns the average clustering coefficient: the share of a node's pairs of neighbours that are

@@ -31,7 +31,7 @@ local function latency_table(count)
 end
 
 local ROWS = {
-  { name = "topology of 12,000 nodes", make = edge_list, count = 12000, target = 5 },
+  { name = "topology of 10,000 nodes", make = edge_list, count = 10000, target = 5 },
   { name = "topology of 1,000 cities", make = latency_table, count = 1000, target = 0.5 },
 }
 
