@@ -8,10 +8,13 @@
 
 static const struct bundle_file none[] = {{}};
 static const struct bundle_file *used = none;
+static size_t used_count;
 
 void bundle_use(const struct bundle_file *files)
 {
   used = files == nullptr ? none : files;
+  for (used_count = 0; used[used_count].path != nullptr;)
+    used_count++;
 }
 
 const struct bundle_file *bundle_files(void)
@@ -19,12 +22,14 @@ const struct bundle_file *bundle_files(void)
   return used;
 }
 
+static int compare_with_file(const void *path, const void *file)
+{
+  return strcmp(path, ((const struct bundle_file *)file)->path);
+}
+
 const struct bundle_file *bundle_find(const char *path)
 {
-  for (const struct bundle_file *file = used; file->path != nullptr; file++)
-    if (strcmp(file->path, path) == 0)
-      return file;
-  return nullptr;
+  return bsearch(path, used, used_count, sizeof *used, compare_with_file);
 }
 
 static FILE *open_unpacked(const struct bundle_file *file)

@@ -19,7 +19,7 @@ struct bundle_file {
   size_t code_bytes;       /* the size of the bytecode after unpacking */
 };
 
-/* Sets the bundle of this process; NULL means no bundle. Call it before starting any thread. */
+/* Sets the bundle of this process, whose files are in the order of strcmp. NULL means no bundle. Call it before starting any thread. */
 void bundle_use(const struct bundle_file *files);
 
 /* Returns the list of bundled files, which may be empty. */

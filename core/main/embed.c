@@ -1,6 +1,6 @@
 /* A build tool. `embed [--compile] DATA FILE..` packs the files for the executable's bundle into
  * the file DATA. It prints C source that embeds DATA from its own folder, and lists the files; see
- * embedded.h. It adds a file called `id`, with a hash of all the others. --compile also adds the
+ * embedded.h. It adds a file called `version`, with a hash of all the others. --compile also adds the
  * bytecode of the modules, which works only in an executable that has the same Lua as this tool. */
 #include "base/bundle.h"
 #include "base/hash.h"
@@ -123,8 +123,13 @@ int main(int argc, char **argv)
          "static const unsigned char data[] = {\n#embed \"%s\"\n};\n"
          "const struct bundle_file embedded_files[] = {\n",
          slash == nullptr ? argv[first] : slash + 1);
+  static const char id_path[] = "version";
   int result = 0;
   for (int i = first + 1; result == 0 && i < argc; i++) {
+    if (strcmp(argv[i], i + 1 < argc ? argv[i + 1] : id_path) >= 0) { /* bundle_find needs that */
+      (void)fprintf(stderr, "embed: %s is not in the order of the bytes\n", argv[i]);
+      return 1;
+    }
     result = embed_file(data, argv[i], compiles, &hash);
     if (result != 0)
       perror(argv[i]);
@@ -132,7 +137,7 @@ int main(int argc, char **argv)
   char id[17];
   (void)snprintf(id, sizeof id, "%016" PRIx64, hash);
   if (result == 0)
-    result = print_entry(data, "id", slice_of(id), (struct slice){});
+    result = print_entry(data, id_path, slice_of(id), (struct slice){});
   printf("{}}; /* %s */\n", id);
   return fclose(data) != 0 || fflush(stdout) != 0 || result != 0;
 }

@@ -87,7 +87,7 @@ function assets.path(name)
   end
   local tried = caches()
   for _, cache in ipairs(tried) do
-    local top, is_whole = cache .. "/" .. assets.read("id") .. "/", true
+    local top, is_whole = cache .. "/" .. assets.read("version") .. "/", true
     for _, each in ipairs(assets.list(name:match("^(.*)/"))) do
       is_whole = is_whole and unpack_file(top .. each, assert(assets.read(each)))
     end

@@ -40,12 +40,12 @@ function clone.note()
   end
   local root, edited = landmark:sub(1, -#LANDMARK - 1):gsub("^%./", ""), {}
   for _, name in ipairs(loaded_files()) do
-    local theirs = system.read(root .. name)
-    local ours = theirs and bundle.read(bundle.root .. "/" .. name)
-    if ours then
+    local ours = bundle.read(bundle.root .. "/" .. name)
+    local theirs = ours and system.read(root .. name)
+    if theirs then
       inputs.note(root .. name) -- a save then makes `watch` rerun and show this note
     end
-    if ours and ours ~= theirs and not lists.contains(edited, root .. name) then
+    if theirs and ours ~= theirs and not lists.contains(edited, root .. name) then
       table.insert(edited, root .. name)
     end
   end
