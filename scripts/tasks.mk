@@ -180,6 +180,7 @@ bench: ## run the benchmarks, each beside its baseline (ONLY=text); 20 minutes
 	@$(call for_rows,$(FLOODS),scripts/deps simulators)
 	@$(call for_rows,$(GRAPHS),scripts/deps igraph)
 	@$(call for_rows,disk log,scripts/deps stores)
+	@$(call for_rows,Node.js,scripts/deps nodejs)
 	@$(call for_rows,$(MAP_MERGES),scripts/deps yjs)
 	@$(call for_rows,server redis,scripts/deps redis)
 	@$(call for_rows,server etcd; beside etcd; new disk,scripts/deps etcd)

@@ -1,9 +1,11 @@
 -- The codec alone, beside lua-cjson in the same lua_State and on the same texts. Each message has
--- other values than the one before: nothing can be gained by keeping those.
+-- other values than the one before: nothing can be gained by keeping those. Doubles and escapes
+-- stand beside Node.js.
 
 local cjson = require "cjson"
 local json = require "hearsay.json"
 local sample = require "sample"
+local shell = dofile("tests/helpers/shell.lua")
 
 local codec = {}
 
@@ -67,7 +69,40 @@ local function timed(fn, list)
   end
 end
 
+local function list_of(make)
+  local list = {}
+  for i = 1, 1000 do
+    list[i] = make(i)
+  end
+  return list
+end
+
+local BESIDE_NODE = {
+  { name = "wall-clock times", value = list_of(function(i) return 1.8e9 + i * math.pi / 100 end) },
+  { name = "random doubles", value = list_of(function(i) return math.sin(i) * 100 end) },
+  { name = "JSON in a string", value = { json.encode(mixed()) } },
+}
+
+local function beside_node(bench, case)
+  local text = json.encode(case.value)
+  local path = shell.write(bench.folder .. "/codec.json", text)
+  local pipe <close> = assert(io.popen("node tests/project/bench/peer_codec.js " .. path))
+  local theirs = assert(json.decode(pipe:read("a")), "Node.js did not run")
+  local ours = sample.interleaved(5,
+    { timed(json.decode, { text }), timed(json.encode, { case.value }) })
+  for i, what in ipairs({ "decode", "encode" }) do
+    bench.report({ group = "codec", name = ("%s %s, Node.js"):format(what, case.name),
+      unit = "MB/s", figure = #text / ours[i] / 1e6, baseline = #text / theirs[what] / 1e6,
+      faster = true, target = 1 })
+  end
+end
+
 function codec.run(bench)
+  for _, case in ipairs(BESIDE_NODE) do
+    if bench.wants(("codec, %s, Node.js"):format(case.name)) then
+      beside_node(bench, case)
+    end
+  end
   cjson.encode_max_depth(128)
   for _, case in ipairs(CASES) do
     if bench.wants("codec, " .. case.name) then

@@ -62,7 +62,30 @@ local function compare_large(bench, title, words)
   end
 end
 
+-- Commands whose job grows with the nodes, and the smaller of their two sizes.
+local BY_NODES = {
+  { "topology line", "topology line", 10000 },
+  { "topology random:4", "topology random:4", 10000 },
+  { "membership", "test challenges/membership/swim.lua --store STORE", 20 },
+}
+
+local function compare_nodes(bench, title, words, nodes)
+  local store = bench.folder .. "/store"
+  local function seconds(count)
+    local command = ("./sim %s --node-count %d"):format(words:gsub("STORE", store), count)
+    return bench.measure("feed", "/dev/null", command).cpu_s
+  end
+  bench.report({ group = "growth", unit = "times", most = 12, name = title .. ", 10 x nodes, CPU",
+    figure = seconds(10 * nodes) / seconds(nodes) })
+  os.execute("rm -rf " .. store)
+end
+
 function growth.run(bench)
+  for _, case in ipairs(BY_NODES) do
+    if bench.wants("growth of " .. case[1]) then
+      compare_nodes(bench, table.unpack(case))
+    end
+  end
   for _, case in ipairs(LARGE) do
     if bench.wants("growth to 1,000 nodes of " .. case[1]) then
       compare_large(bench, case[1], case[2])

@@ -6,10 +6,11 @@
 -- better ours is, and is what can be compared from machine to machine. With a text, only the
 -- benchmarks that have it in their names. The same as JSON in build/bench.json.
 --
--- The baseline of a node is the obvious loop in lua5.4 with lua-cjson (the folder `plain`). That of
--- a store or a codec is the code that a script would use without it. Throughput is measured in
--- processor time (measure.c), start-up and single requests in wall time, and memory as resident
--- size. The cost of preparation, such as `init`, is measured alone and subtracted.
+-- The baseline of a node is the obvious loop in lua5.4 with lua-cjson (the folder `plain`), or
+-- Node.js in the rows that say so. That of a store or a codec is the code that a script would use
+-- without it. Throughput is measured in processor time (measure.c), start-up and single requests in
+-- wall time, and memory as resident size. The cost of preparation, such as `init`, is measured
+-- alone and subtracted.
 
 package.path = arg[0]:gsub("[^/]*$", "?.lua;") .. package.path
 

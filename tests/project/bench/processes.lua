@@ -1,11 +1,13 @@
--- Nodes as processes: what a message costs ./node, beside the obvious loop in plain Lua.
--- build/.../measure runs them and reads the meter.
+-- Nodes as processes: what a message costs ./node, beside the obvious loop in plain Lua, and
+-- beside Node.js. build/.../measure runs them and reads the meter. HEARSAY names an executable to
+-- measure in place of ./node, such as that of the tarball.
 
 local inputs = require "inputs"
 local items = require "items"
 local sample = require "sample"
 
 local ROUNDS = 9
+local NODE = os.getenv("HEARSAY") and os.getenv("HEARSAY") .. " node" or "./node"
 
 local processes = {}
 
@@ -14,8 +16,10 @@ local function programs(bench, item)
   if item.asks then
     plain = plain .. " " .. inputs.first_request(bench.folder)
   end
+  local disk = item.has_disk and ("--data %s/data "):format(bench.folder) or ""
   return {
-    { name = "node", command = "./node --seed 1 " .. item.script },
+    { name = "node", command = NODE .. " --seed 1 " .. disk .. item.script },
+    { name = "peer", command = item.peer and "node tests/project/bench/peer.js" },
     { name = "plain", command = plain },
   }
 end
@@ -40,14 +44,17 @@ end
 -- without that for the ones before, which prepare.
 local function per_message(bench, item)
   local before = item.prepare or 0
-  local counts, all = { node = item.count, plain = item.fewer or item.count }, {}
+  local counts, all = { node = item.count, peer = item.count, plain = item.fewer or item.count }, {}
   for name, count in pairs(counts) do
     all[name] = inputs.write(bench.folder, item.input, before + count, item.body)
   end
   local part = inputs.write(bench.folder, item.input, before, item.body)
+  local function seconds(input, command)
+    assert(os.execute(("rm -rf %s/data"):format(bench.folder)))
+    return bench.measure("feed", input, command).cpu_s
+  end
   return compare(bench, item, ROUNDS, function(command, name)
-    local spent = bench.measure("feed", all[name], command).cpu_s
-    return (spent - bench.measure("feed", part, command).cpu_s) / counts[name] * 1e6
+    return (seconds(all[name], command) - seconds(part, command)) / counts[name] * 1e6
   end)
 end
 
@@ -58,11 +65,17 @@ local function throughput(bench, item)
   for name, us in pairs(medians) do
     figures[name] = unit == "us" and us / each or each / us
   end
-  bench.report({
-    group = "processes", name = item.name, unit = unit, figure = figures.node,
-    baseline = figures.plain, faster = unit ~= "us",
-    target = item.target, least = item.least,
-  })
+  if item.plain then
+    bench.report({
+      group = "processes", name = item.name, unit = unit, figure = figures.node,
+      baseline = figures.plain, faster = unit ~= "us",
+      target = item.target, least = item.least,
+    })
+  end
+  if item.peer then
+    bench.report({ group = "processes", name = item.name .. ", Node.js", unit = unit,
+      figure = figures.node, baseline = figures.peer, target = tonumber(item.peer) })
+  end
 end
 
 local ECHO = { script = "challenges/echo_1.lua", plain = "echo.lua" }
@@ -99,7 +112,7 @@ end
 
 function processes.run(bench)
   for _, item in ipairs(items) do
-    if bench.wants(item.name) then
+    if bench.wants(item.name .. (item.peer and ", Node.js" or "")) then
       throughput(bench, item)
     end
   end
