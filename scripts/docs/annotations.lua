@@ -65,6 +65,8 @@ function annotations.read(item, tag, text, classes)
       param.type, param.fields = "table", classes[param.type]
     end
     table.insert(item.params, param)
+  elseif tag == "generic" then
+    item.generic = text
   elseif tag == "return" then
     local kind, said = take_type(text)
     table.insert(item.returns, {

@@ -27,6 +27,7 @@ end
 
 local function write_params(module, item, class_prefix, index, out)
   local names = {}
+  out[#out + 1] = item.generic and annotation("generic", item.generic)
   for _, param in ipairs(item.params) do
     local kind = types.qualified(param.type, index, module.name)
     if param.fields[1] then

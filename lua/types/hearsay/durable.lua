@@ -34,6 +34,7 @@ local durable = {}
 ---What the main part puts into a dict counts only at the node's first start. The other objects
 ---merge such contents with the stored data. The callbacks of `on_change` also hear of the data
 ---that is loaded, at each start, so they must not change another kept object.
+---@generic T
 ---@param name string letters, digits, '_', '.' and '-'
 ---@param object T a set of hearsay.seen, a hearsay.dict, an object of hearsay.crdt, a hearsay.registers, or an object of your own
 ---@param options? { was: string? } `was` is the name under which an earlier script has kept it
