@@ -111,7 +111,7 @@ local Answers = { __close = function(self, err)
   if type(err) == "table" and math.type(err.code) == "integer" then
     local place = require("hearsay.internal.misuse").place_of(self.fn)
     host.report_error(("%son_init failed: %s"):format(place and place .. ": " or "",
-      first_line(err)))
+      first_line(err)), true)
   end
 end }
 
