@@ -6,8 +6,8 @@ local shell = dofile("tests/helpers/shell.lua")
 
 local quote = shell.quote
 
-local FLOOD = "challenges/broadcast_3b.lua --topology line --rate 20 --latency 100 --node-count 6 "
-  .. "--time-limit 10 --nemesis-interval 2 --seed 3 --nemesis "
+local FLOOD = "challenges/broadcast_3b.lua durable=false --topology line --rate 20 --latency 100 "
+  .. "--node-count 6 --time-limit 10 --nemesis-interval 2 --seed 3 --nemesis "
 
 describe("./sim shrink", function()
   local sh = shell.open(teardown)
