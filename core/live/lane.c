@@ -4,7 +4,6 @@
 
 #include "base/system.h"
 #include "bind/bind.h"
-#include "live/live.h"
 #include "live/messages.h"
 #include "live/rules.h"
 #include "wire/envelope.h"
@@ -12,15 +11,15 @@
 #include <time.h>
 
 /* The lane closes if more than this waits in the program's input or output. The relay's limits are
- * much higher, so it alone decides about a program that lags or a line that is too long. */
-enum { BACKLOG_BYTES = 1 << 20 };
+ * higher, so it alone decides about a program that lags or a line that is too long. */
+enum { BACKLOG_BYTES = 8 << 20 };
 
 enum { TABLE = 2, FIRST_PROCESS = 3 }; /* the arguments of `carry` */
 
 struct lane {
   lua_State *L;
   struct connection *connection;
-  struct process *program;
+  struct program *program;
   struct slice id;
   const char *private_subject;
   int members, services; /* stack indexes */
@@ -89,7 +88,7 @@ static bool carry_in(struct lane *l, natsMsg *message)
   const char *inbox = natsMsg_GetReply(message);
   struct slice line = text;
   struct error ignored;
-  if (process_backlog(l->program) + text.length > BACKLOG_BYTES)
+  if (program_backlog(l->program) + text.length > BACKLOG_BYTES)
     return false;
   if (strcmp(natsMsg_GetSubject(message), l->private_subject) == 0) {
     if (inbox != nullptr || envelope_read(&envelope, text, &ignored) != 0 ||
@@ -98,7 +97,8 @@ static bool carry_in(struct lane *l, natsMsg *message)
   } else if (inbox == nullptr || !rules_wrap(text, slice_of(inbox), l->id, &line)) {
     return false;
   }
-  if (processes_feed(l->program, line) != 0)
+  const enum input_order order = inbox == nullptr ? INPUT_AT_ONCE : INPUT_DEFERRABLE;
+  if (input_add(&l->program->input, &l->program->process, line, order) != 0)
     return false;
   if (inbox != nullptr)
     l->unanswered++;
@@ -166,8 +166,8 @@ static bool carry_out(struct lane *l, struct slice line)
 /* Returns whether it has carried all complete lines of the program. */
 static bool carry_output(struct lane *l)
 {
-  struct lines *output = &l->program->lines[PROCESS_OUT];
-  if (processes_is_skipping(l->program) || lines_rest(output).length > BACKLOG_BYTES)
+  struct lines *output = &l->program->process.lines[PROCESS_OUT];
+  if (l->program->skipped > 0 || lines_rest(output).length > BACKLOG_BYTES)
     return false;
   for (;;) {
     struct lines ahead = *output; /* a line that we cannot carry stays in the original */
@@ -212,14 +212,14 @@ int lane_carry(lua_State *L)
   struct lane l = {.L = L,
                    .connection = bind_check_self(L, CONNECTION_TYPE),
                    .program = luaL_checkudata(L, FIRST_PROCESS, PROCESS_TYPE)};
-  struct process *processes[PROCESSES_MAX];
-  const int count = messages_check_processes(L, FIRST_PROCESS, processes);
+  struct program *programs[PROCESSES_MAX];
+  const int count = messages_check_processes(L, FIRST_PROCESS, programs);
   luaL_checktype(L, TABLE, LUA_TTABLE);
   read_table(&l);
   connection_restore(l.connection);
   bool goes_on = true;
   while (goes_on)
-    goes_on = messages_turn(l.connection, processes, count, LOOK_US) && is_open(&l) &&
+    goes_on = messages_turn(l.connection, programs, count, LOOK_US) && is_open(&l) &&
               carry_input(&l) && carry_output(&l);
   update_table(&l);
   return messages_push_state(L, l.connection);

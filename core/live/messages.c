@@ -4,7 +4,6 @@
 
 #include "base/system.h"
 #include "bind/bind.h"
-#include "live/live.h"
 #include "live/unblock.h"
 #include "sim/interrupt.h"
 
@@ -34,13 +33,13 @@ static void process_event(struct connection *c, void (*process)(natsConnection *
   unblock_never();
 }
 
-bool messages_turn(struct connection *c, struct process *const *processes, int count,
+bool messages_turn(struct connection *c, struct program *const *programs, int count,
                    int64_t wait_us)
 {
   struct pollfd fds[1 + PROCESS_FDS * PROCESSES_MAX];
   for (int i = 0; i < count; i++) {
-    (void)process_flush(processes[i]); /* a program that has closed its input ends soon */
-    process_list(processes[i], fds + 1 + PROCESS_FDS * i);
+    input_flush(&programs[i]->input, &programs[i]->process);
+    process_list(&programs[i]->process, fds + 1 + PROCESS_FDS * i);
   }
   if (c->wants_to_write && c->fd >= 0)
     process_event(c, natsConnection_ProcessWriteEvent);
@@ -51,7 +50,7 @@ bool messages_turn(struct connection *c, struct process *const *processes, int c
     for (int stream = 0; stream < PROCESS_STREAMS; stream++) {
       if (fds[1 + PROCESS_FDS * i + stream].revents == 0)
         continue;
-      const bool has_read = process_read(processes[i], (enum process_stream)stream) > 0;
+      const bool has_read = process_read(&programs[i]->process, (enum process_stream)stream) > 0;
       if (!has_read || i > 0 || stream != PROCESS_OUT)
         has_only_messages = false;
     }
@@ -63,14 +62,14 @@ bool messages_turn(struct connection *c, struct process *const *processes, int c
   return has_only_messages;
 }
 
-int messages_check_processes(lua_State *L, int first, struct process **processes)
+int messages_check_processes(lua_State *L, int first, struct program **programs)
 {
   int count = 0;
   luaL_argcheck(L, lua_gettop(L) < first + PROCESSES_MAX, first + PROCESSES_MAX,
                 "too many processes");
   for (int i = first; i <= lua_gettop(L); i++)
     if (!lua_isnil(L, i))
-      processes[count++] = luaL_checkudata(L, i, PROCESS_TYPE);
+      programs[count++] = luaL_checkudata(L, i, PROCESS_TYPE);
   return count;
 }
 
@@ -93,10 +92,10 @@ int messages_wait(lua_State *L)
 {
   struct connection *c = check(L);
   const int64_t wait_us = bind_check_duration_us(L, 2);
-  struct process *processes[PROCESSES_MAX];
-  const int count = messages_check_processes(L, 3, processes);
+  struct program *programs[PROCESSES_MAX];
+  const int count = messages_check_processes(L, 3, programs);
   connection_restore(c);
-  (void)messages_turn(c, processes, count, wait_us);
+  (void)messages_turn(c, programs, count, wait_us);
   return messages_push_state(L, c);
 }
 

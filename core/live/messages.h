@@ -3,7 +3,7 @@
 #define HEARSAY_LIVE_MESSAGES_H
 
 #include "live/connection.h"
-#include "sim/members/process.h"
+#include "live/processes.h"
 
 enum {
   PROCESSES_MAX = 2,
@@ -12,12 +12,12 @@ enum {
 
 /* Collects the arguments from `first` on, which are processes or nil. Returns how many processes
  * there are, at most PROCESSES_MAX. Raises. */
-int messages_check_processes(lua_State *L, int first, struct process **processes);
+int messages_check_processes(lua_State *L, int first, struct program **programs);
 
 /* Writes what is queued for NATS and the processes, waits for at most LOOK_US, and reads. Returns
  * true if there was only traffic of NATS and of the first process's input and output. Returns false
  * after a time-out, a signal, the end of a stream, or any other output of a process. */
-bool messages_turn(struct connection *c, struct process *const *processes, int count,
+bool messages_turn(struct connection *c, struct program *const *programs, int count,
                    int64_t wait_us);
 
 /* Pushes the results of `connection:wait`, and returns their number. */

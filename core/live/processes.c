@@ -1,19 +1,12 @@
 /*** Child processes that read and write lines.
  * @module live.processes */
+#include "live/processes.h"
+
 #include "bind/bind.h"
 #include "live/live.h"
-#include "sim/members/process.h"
 
 #include <signal.h>
 #include <unistd.h>
-
-enum { END_BYTES = 4096 }; /* we keep this much of each end of a line that is too long */
-
-struct program {
-  struct process process;
-  char head[END_BYTES]; /* the start of the overlong line that is being skipped */
-  size_t skipped;       /* the bytes skipped of that line; 0 if there is no such line */
-};
 
 static struct process *new_process(lua_State *L)
 {
@@ -60,33 +53,18 @@ static int parent(lua_State *L)
   return 1;
 }
 
-static void replace_with_spaces(char *at, const char *end, char c)
-{
-  while ((at = memchr(at, c, (size_t)(end - at))) != nullptr)
-    *at = ' ';
-}
-
-int processes_feed(struct process *p, struct slice text)
-{
-  if (p->in < 0)
-    return 0;
-  if (process_feed(p, text) != 0)
-    return -1;
-  char *end = p->input.data + p->input.length - 1;
-  replace_with_spaces(end - text.length, end, '\n');
-  replace_with_spaces(end - text.length, end, '\r');
-  return 0;
-}
-
 /*** Queues JSON for the program's input, as one line. `connection:wait` writes it.
  * @tparam string text
+ * @tparam[opt] boolean is_deferrable whether later lines may overtake it, unless they are
+ *   deferrable too (core/live/input.h)
  * @treturn integer the bytes that are queued now */
 static int feed(lua_State *L)
 {
-  struct process *p = bind_check_self(L, PROCESS_TYPE);
-  if (processes_feed(p, bind_check_slice(L, 2)) != 0)
+  struct program *p = bind_check_self(L, PROCESS_TYPE);
+  const enum input_order order = lua_toboolean(L, 3) ? INPUT_DEFERRABLE : INPUT_AT_ONCE;
+  if (input_add(&p->input, &p->process, bind_check_slice(L, 2), order) != 0)
     return luaL_error(L, "out of memory");
-  lua_pushinteger(L, (lua_Integer)process_backlog(p));
+  lua_pushinteger(L, (lua_Integer)program_backlog(p));
   return 1;
 }
 
@@ -95,9 +73,9 @@ static int feed(lua_State *L)
  * @treturn integer the bytes that it has not read */
 static int progress(lua_State *L)
 {
-  const struct process *p = bind_check_self(L, PROCESS_TYPE);
-  const size_t unread = process_unread(p);
-  lua_pushinteger(L, (lua_Integer)(p->taken + process_backlog(p) - unread));
+  const struct program *p = bind_check_self(L, PROCESS_TYPE);
+  const size_t unread = process_unread(&p->process) + input_deferred_bytes(&p->input);
+  lua_pushinteger(L, (lua_Integer)(p->process.taken + program_backlog(p) - unread));
   lua_pushinteger(L, (lua_Integer)unread);
   return 2;
 }
@@ -105,17 +83,12 @@ static int progress(lua_State *L)
 /*** Ends the program's input. */
 static int close_input(lua_State *L)
 {
-  struct process *p = bind_check_self(L, PROCESS_TYPE);
-  (void)process_flush(p);
-  if (p->in >= 0)
-    (void)close(p->in);
-  p->in = -1;
+  struct program *p = bind_check_self(L, PROCESS_TYPE);
+  input_flush(&p->input, &p->process);
+  if (p->process.in >= 0)
+    (void)close(p->process.in);
+  p->process.in = -1;
   return 0;
-}
-
-bool processes_is_skipping(const struct process *p)
-{
-  return ((const struct program *)p)->skipped > 0;
 }
 
 /* Drops the middle of an unfinished line that is too long. */
@@ -196,7 +169,9 @@ static int set_paused(lua_State *L)
 /*** Kills the program. */
 static int kill_process(lua_State *L)
 {
-  process_kill(bind_check_self(L, PROCESS_TYPE));
+  struct program *p = bind_check_self(L, PROCESS_TYPE);
+  process_kill(&p->process);
+  input_free(&p->input);
   return 0;
 }
 

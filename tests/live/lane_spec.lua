@@ -26,7 +26,14 @@ until ps -o stat= -p $PPID | grep -q T; do sleep 0.1; done
 echo '{"src":"n0","dest":"_INBOX.a","body":{"type":"stale","in_reply_to":1}}'
 echo '{"src":"n0","dest":"n0","body":{"type":"stale"}}'
 : >frozen
-exec cat >input]]
+cat >input]]
+
+-- Reads no input until the test says so.
+local SLEEPER = [[
+read -r init
+echo '{"src":"n0","dest":"live","body":{"type":"init_ok","in_reply_to":1}}'
+until [ -e awake ]; do sleep 0.1; done
+cat >input]]
 
 describe("the lane of a host", function()
   if not os.execute("[ -x live ] && command -v nats-server >/dev/null") then
@@ -96,6 +103,46 @@ describe("the lane of a host", function()
     assert.equal(#'{"src":"n0","dest":"_INBOX:a","body":}' + #reply,
       after.sent_bytes - before.sent_bytes)
   end)
+
+  for way, fields in pairs({ ["on the lane"] = "", ["off the lane"] = ',"msg_id":1' }) do
+    it("lets a peer overtake the requests that wait for the program, " .. way, function()
+      local name = way:match("%a+")
+      local cluster = machines.cluster(name, { nodes = 1,
+        program = "sh " .. sh:write("sleeper", SLEEPER) })
+      cluster:boot("a"):said(" runs\n")
+      local function await_count(count)
+        return lab.await("the messages", function()
+          local status = cluster:ask("n0", { type = "live_status" })
+          return status.received == count and status
+        end)
+      end
+      local requests, padding = {}, ("x"):rep(1000)
+      for i = 1, 3000 do -- more than any pipe holds
+        requests[i] = request("_INBOX.a",
+          ('{"type":"add","number":%d,"padding":"%s"%s}'):format(i, padding, fields))
+      end
+      cluster:raw(table.concat(requests))
+      local status = await_count(3000)
+      lab.await("all requests among the unread bytes", function()
+        return cluster:ask("n0", { type = "live_status" }).unread_bytes > status.received_bytes
+      end)
+      cluster:publish("hearsay-nodes.demo.n0", '{"src":"n0","dest":"n0","body":{"type":"beat"}}')
+      await_count(3001)
+
+      sh:write(name .. "/a/awake", "")
+      local input = lab.await("the input", function()
+        local text = sh:read(name .. "/a/input") or ""
+        return select(2, text:gsub("\n", "")) == 3001 and text
+      end)
+      assert.is_true(input:find('"beat"') < #input / 2)
+      local count = 0
+      for number in input:gmatch('"number":(%d+)') do
+        count = count + 1
+        assert.equal(count, tonumber(number))
+      end
+      assert.equal(3000, count)
+    end)
+  end
 
   -- The test takes the id by writing the claim. A real successor would send probes and heartbeats,
   -- and those would close the lane whether or not it checks the lease.
