@@ -51,7 +51,7 @@ function requests.start(server, guards)
     floor = 1, -- no request below this number is open
     open = {}, -- by number
     admission = admission.new(server.options, server.timing, SHARE), -- of the open ones
-    send_window = send_window.new(), -- of the changes
+    send_window = send_window.new(host.is_live), -- of the changes
     confirmed = {}, -- a list of the reads that wait for the state
     leader_clock = { term = -1 }, -- {term, stamp, echo, at} of the leader's newest append
     gathered = nil, -- {term, list, bytes, due} of the requests for the next message

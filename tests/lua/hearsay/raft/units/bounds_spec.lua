@@ -64,9 +64,9 @@ describe("Raft's admission", function()
 end)
 
 describe("Raft's send window", function()
-  local function new()
+  local function new(is_live)
     local host = bench.host()
-    local window = host:require("hearsay.raft.protocol.send_window").new()
+    local window = host:require("hearsay.raft.protocol.send_window").new(is_live)
     return window, host, function(bytes, deadline)
       local change = { bytes = bytes, deadline = deadline or 9, changed = host.node.condition(),
         sent_at = false, is_dropped = false }
@@ -101,6 +101,30 @@ describe("Raft's send window", function()
     window:leave(late, false)
     host:run()
     assert.same({ false, true, 128 * K }, { soon.call.result, later.call.result, window.bytes })
+  end)
+
+  it("sends only a few of many small changes at first, on a real machine", function()
+    local function sent_of_burst(is_live)
+      local _, _, enter = new(is_live)
+      local count = 0
+      for _ = 1, 3000 do
+        count = count + (enter(32).sent_at and 1 or 0)
+      end
+      return count
+    end
+    assert.same({ 121, 2048 }, { sent_of_burst(true), sent_of_burst(false) })
+  end)
+
+  it("drops a change that has less time left than the last one took, on a real machine", function()
+    local window, host, enter = new(true)
+    local first, soon, later = enter(64 * K), enter(K, 1.9), enter(K, 2.1)
+    host:run(1)
+    window:leave(first, true)
+    host:run()
+    assert.same({ false, true }, { soon.call.result, later.call.result })
+    window:leave(soon, false)
+    window:leave(later, true)
+    assert.equal(0, window.in_flight)
   end)
 
   it("never shrinks below its first size", function()
