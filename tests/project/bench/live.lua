@@ -14,7 +14,7 @@ node=$!
 until ./live ask n0 '{"type": "live_status"}' --nats $url 2>&1 | grep -q '"is_ready":true'; do
   sleep 0.1
 done
-%s/nats $url hearsay.demo.n0 '{"type": "echo", "echo": "hello"}'
+%s/nats $url hearsay.demo.n0 '{"type": "echo", "echo": "hello"}' $server $node $(pgrep -P $node)
 kill $node $server]]
 
 function live.run(bench)
@@ -29,6 +29,10 @@ function live.run(bench)
   pipe:close()
   bench.report({ group = "live", name = "live, a request", unit = "us", figure = ours.median_us,
     baseline = plain.median_us })
+  bench.report({ group = "live", name = "live, a request, CPU", unit = "us",
+    figure = ours.single_cpu_us, baseline = plain.single_cpu_us })
+  bench.report({ group = "live", name = "live, 16 at a time, CPU", unit = "us/request",
+    figure = ours.crowd_cpu_us, baseline = plain.crowd_cpu_us })
   bench.report({ group = "live", name = "live, 16 at a time", unit = "requests/s",
     figure = ours.rate, baseline = plain.rate, faster = true, target = 0.5 })
 end

@@ -1,10 +1,11 @@
 /* Requests over NATS, to a node that ./live runs and to a responder that uses only the library:
  *
- *   nats URL SUBJECT BODY
+ *   nats URL SUBJECT BODY SERVER_PID NODE_PID..
  *
  * Both answer in turns. Prints a line of JSON for each, the node first: the median of the time that
  * a request takes, when there is one at a time, and how many a second are answered when there are
- * 16. */
+ * 16. For both cases it also has the CPU time of a request, in the server and in the processes that
+ * answer. */
 #include "base/system.h"
 
 #include <nats/nats.h>
@@ -13,8 +14,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 #include <unistd.h>
 
+enum { PIDS_MAX = 8 };
 enum { ROUNDS = 5, REQUESTS = 1000, ASKERS = 16, RATE_US = 500 * 1000, TIMEOUT_MS = 5000 };
 
 #define PLAIN_SUBJECT "hearsay-bench-plain"
@@ -30,6 +33,8 @@ struct target {
   int64_t took_us[ROUNDS * REQUESTS];
   int taken;
   int answered; /* in all of RATE_US */
+  pid_t pids[PIDS_MAX]; /* the server and the processes that answer, ended by 0 */
+  int64_t single_cpu_us, crowd_cpu_us;
 };
 
 static void check(natsStatus s, const char *what)
@@ -108,6 +113,18 @@ static void measure_rate(struct target *t, const char *url, const char *body)
   }
 }
 
+static int64_t cpu_us(const struct target *t)
+{
+  int64_t sum_us = 0;
+  for (const pid_t *pid = t->pids; *pid != 0; pid++) {
+    clockid_t clock;
+    if (clock_getcpuclockid(*pid, &clock) != 0)
+      check(NATS_SYS_ERROR, "the CPU time of a process");
+    sum_us += system_clock_us(clock);
+  }
+  return sum_us;
+}
+
 static int compare(const void *a, const void *b)
 {
   int64_t x = *(const int64_t *)a, y = *(const int64_t *)b;
@@ -117,7 +134,7 @@ static int compare(const void *a, const void *b)
 int main(int argc, char **argv)
 {
   static struct target targets[2];
-  if (argc != 4)
+  if (argc < 6 || argc - 4 >= PIDS_MAX)
     return 2;
   pid_t responder = fork();
   if (responder == 0)
@@ -125,22 +142,30 @@ int main(int argc, char **argv)
   natsConnection *nats = connect_to(argv[1]);
   targets[0].subject = argv[2];
   targets[1].subject = PLAIN_SUBJECT;
+  for (int i = 4; i < argc; i++)
+    targets[0].pids[i - 4] = (pid_t)strtol(argv[i], nullptr, 10);
+  targets[1].pids[0] = targets[0].pids[0];
+  targets[1].pids[1] = responder;
   while (ask(nats, PLAIN_SUBJECT, argv[3]) != NATS_OK) /* until it listens */
     nats_Sleep(10);
   for (int round = 0; round < ROUNDS; round++) {
     for (struct target *t = targets; t < targets + 2; t++) {
+      const int64_t first_cpu_us = cpu_us(t);
       for (int i = 0; i < REQUESTS; i++) {
         int64_t begin_us = system_clock_us(CLOCK_MONOTONIC);
         check(ask(nats, t->subject, argv[3]), t->subject);
         t->took_us[t->taken++] = system_clock_us(CLOCK_MONOTONIC) - begin_us;
       }
+      const int64_t second_cpu_us = cpu_us(t);
       measure_rate(t, argv[1], argv[3]);
+      t->single_cpu_us += second_cpu_us - first_cpu_us;
+      t->crowd_cpu_us += cpu_us(t) - second_cpu_us;
     }
   }
   for (struct target *t = targets; t < targets + 2; t++) {
     qsort(t->took_us, (size_t)t->taken, sizeof *t->took_us, compare);
-    printf("{\"median_us\":%d,\"rate\":%.0f}\n", (int)t->took_us[t->taken / 2],
-           t->answered * 1e6 / (double)RATE_US / (double)ROUNDS);
+    printf("{\"median_us\":%d,\"rate\":%.0f,\"single_cpu_us\":%.1f,\"crowd_cpu_us\":%.1f}\n", (int)t->took_us[t->taken / 2],
+           t->answered * 1e6 / (double)RATE_US / (double)ROUNDS, (double)t->single_cpu_us / t->taken, (double)t->crowd_cpu_us / t->answered);
   }
   (void)kill(responder, SIGKILL);
   natsConnection_Destroy(nats);
