@@ -23,6 +23,7 @@
 #include "script/state_data.h"
 #include "script/watchdog.h"
 #include "wire/envelope.h"
+#include "wire/utf8.h"
 
 /* serve(dispatch, types, handlers, inspect): see struct node. */
 static int serve(lua_State *L)
@@ -174,6 +175,18 @@ static int load_file(lua_State *L)
   return require_load_file(L, luaL_checkstring(L, 1), lua_toboolean(L, 2));
 }
 
+/* is_utf8(text): whether utf8.len accepts a string. This is ten times as fast for ASCII. */
+static int is_utf8(lua_State *L)
+{
+  const struct slice text = bind_check_slice(L, 1);
+  const char *at = text.data, *end = text.data + text.length;
+  /* utf8_text_end also stops at the ASCII characters that JSON escapes. */
+  while ((at = utf8_text_end(at, end)) < end && (unsigned char)*at < 0x80)
+    at++;
+  lua_pushboolean(L, at == end);
+  return 1;
+}
+
 /* shortages(): how often the node has lacked memory, a coroutine, a timer or instructions. */
 static int shortages(lua_State *L)
 {
@@ -268,6 +281,7 @@ int bind_host(lua_State *L)
                                        {"halt", halt},
                                        {"has_file", has_file},
                                        {"has_opened_log", has_opened_log},
+                                       {"is_utf8", is_utf8},
                                        {"load_file", load_file},
                                        {"memory_refusal", memory_refusal},
                                        {"next_slice", next_slice},

@@ -27,7 +27,7 @@ local WEAK, WEAK_KEYS = { __mode = "v" }, { __mode = "k" }
 local SHARDS, SPLIT_AT = 1024, 4096 -- the map is split after SPLIT_AT keys were added
 
 local check_memory, shelves, type = intake.check_memory, replica.shelves, type
-local hash, utf8_len = digest.bytes, utf8.len
+local hash, is_utf8 = digest.bytes, expect.is_utf8
 local hashes -- hearsay.raft.machine.hashes, once a map has a checksum
 
 -- The map's private fields. They have a prefix because the script may add fields of its own.
@@ -108,7 +108,7 @@ function Map:set(key, value, surplus)
   end
   if type(key) ~= "string" then
     error("map:set: expected a key, a string, got " .. type(key), 2)
-  elseif not utf8_len(key) then
+  elseif not is_utf8(key) then
     expect.encodable("map:set", "a key", key)
   end
   if value ~= nil then
@@ -122,7 +122,7 @@ function Map:set(key, value, surplus)
       intake.check_depth(value)
     end
     value, self[HAS_COPIES] = copies.freeze(value), true
-  elseif kind ~= "number" or value - value ~= 0 then -- finite numbers need no call
+  elseif not (kind == "number" and value - value == 0 or kind == "string" and is_utf8(value)) then
     expect.encodable("map:set", "a value", value)
   end
   if shelves[self] then

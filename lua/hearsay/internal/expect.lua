@@ -5,6 +5,12 @@ local json = require "hearsay.json"
 
 local expect = {}
 
+local host = package.loaded["hearsay.host"] -- plain Lua has none
+
+--- Returns a true value if a string is valid UTF-8.
+---@type fun(text: string): any
+expect.is_utf8 = host and host.is_utf8 or utf8.len
+
 ---@param text string
 local function raise(text)
   require("hearsay.internal.misuse").raise(text)
@@ -67,7 +73,7 @@ end
 function expect.encodable(where, what, value)
   local kind = type(value)
   if kind == "string" then
-    if not utf8.len(value) then
+    if not expect.is_utf8(value) then
       raise(("%s: expected %s in UTF-8, got other bytes. string.sub can cut a character in two; "
         .. "utf8.offset finds where one begins"):format(where, what))
     end

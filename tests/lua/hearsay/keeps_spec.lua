@@ -89,6 +89,7 @@ describe("an error names the script's line for", function()
   for code, expected in pairs({
     ["m('raft.map').new():set(CUT, 1)"] = "map:set: expected a key in UTF-8",
     ["m('raft.map').new():set('k', CUT)"] = "map:set: expected a value in UTF-8",
+    ["m('dict').new():set('k', 'a \"long\"\\n\\u{d800}')"] = "expected a value in UTF-8",
     ["m('raft.map').new():set('k', 0/0)"] = "map:set: expected a value that JSON can hold",
     ["m('log').new():append(CUT, 1)"] = "expected a key in UTF-8",
     ["m('log').new():insert(CUT, 0, 1)"] = "expected a key in UTF-8",

@@ -109,11 +109,13 @@ end
 
 --- Records the command of a committed entry, and returns whether the machine should apply it.
 ---@param term integer the entry's term
----@param command raft.Command
+---@param origin string
+---@param name integer the session's name
+---@param number integer
+---@param floor integer
 ---@return boolean is_new false if the command was applied before, or its origin has given up on it
-function Sessions:apply(term, command)
-  local origin, number = command.origin, command.number
-  local session = self:get(origin, command.session, command.floor)
+function Sessions:apply(term, origin, name, number, floor)
+  local session = self:get(origin, name, floor)
   if session.term < term then
     session.term = term
     drop_ended(self.origins[origin], term)
@@ -125,19 +127,32 @@ function Sessions:apply(term, command)
   return true
 end
 
+-- Returns the numbers of a session's recorded requests from its floor on, in order. Under load
+-- there are thousands, but most follow the floor without a gap, and so need no sorting.
+---@param session raft.Session
+---@return integer[]
+local function marked_numbers(session)
+  local marks, numbers, gap = session.marks, json.array(), session.floor
+  while marks[gap] ~= nil do
+    numbers[#numbers + 1], gap = gap, gap + 1
+  end
+  local later = {}
+  for number in pairs(marks) do
+    if number > gap then
+      later[#later + 1] = number
+    end
+  end
+  table.sort(later)
+  return table.move(later, 1, #later, #numbers + 1, numbers)
+end
+
 ---@return any[][] rows each [origin, name, term, floor, numbers]
 function Sessions:save()
   local rows = json.array()
   for _, origin in ipairs(sorted.keys(self.origins)) do
     for _, name in ipairs(sorted.keys(self.origins[origin])) do
-      local session, numbers = self.origins[origin][name], json.array()
-      for number in pairs(session.marks) do
-        if number >= session.floor then
-          numbers[#numbers + 1] = number
-        end
-      end
-      table.sort(numbers)
-      table.insert(rows, { origin, name, session.term, session.floor, numbers })
+      local session = self.origins[origin][name]
+      table.insert(rows, { origin, name, session.term, session.floor, marked_numbers(session) })
     end
   end
   return rows

@@ -20,13 +20,6 @@ local json = require "hearsay.json"
 
 ---@alias raft.Entry any[] An entry in the form in which it is stored and sent.
 
----@class raft.Command
----@field origin string The server whose client asked for the change.
----@field session integer The incarnation of that server: see hearsay.raft.machine.sessions.
----@field number integer The request's number within the session.
----@field floor integer All requests of the session with a lower number have ended.
----@field operation any The value that `apply` gets.
-
 ---@class raft.Forwarded
 ---@field number integer The request's number within its session.
 ---@field deadline number The time, on the leader's clock, when the origin gives up on the request.
@@ -78,12 +71,19 @@ function codec.term(entry)
   return entry[1]
 end
 
+--- Returns the parts of an entry's command, or nothing if it has none. The first three identify the
+--- request. Every server decodes every entry, so this makes no table.
 ---@param entry raft.Entry
----@return raft.Command|false
+---@return string? origin the server whose client asked for the change
+---@return integer? session the incarnation of that server: see hearsay.raft.machine.sessions
+---@return integer? number the request's number within the session
+---@return integer? floor all requests of the session with a lower number have ended
+---@return any operation the value that `apply` gets
 function codec.command(entry)
   local list = entry[2]
-  return list and { origin = list[1], number = list[2], floor = list[3], operation = list[4],
-    session = list[5] or 0 }
+  if list then
+    return list[1], list[5] or 0, list[2], list[3], list[4]
+  end
 end
 
 ---@param entry raft.Entry

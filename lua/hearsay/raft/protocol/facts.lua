@@ -95,8 +95,8 @@ end
 --- request at only one index.
 ---@param index integer
 ---@param term integer
----@param command raft.Command|false false if the entry has no command, or repeats an applied
----  request
+---@param command {origin: string, session: integer, number: integer}|false false if the entry has
+---  no command, or repeats an applied request
 function facts.applied(index, term, command)
   node.claim("the term of committed entry", index, term)
   node.claim("the request applied at entry", index, command and command.number)

@@ -144,7 +144,11 @@ function Requests:await(request)
   local retry, rtt = self.server.options.retry, self.server.timing.rtt
   local timeout = retry > 2 * rtt and retry or 2 * rtt
   local wait = timeout
-  while not request.is_done and node.now() < request.deadline do
+  while not request.is_done do
+    local left = request.deadline - node.now()
+    if left <= 0 then
+      return
+    end
     if self:is_due(request) then
       self:forward(request)
       wait, timeout = timeout, timeout * BACKOFF
@@ -152,7 +156,6 @@ function Requests:await(request)
       wait = math.min(wait, retry / 2)
     end
     if not request.is_done then
-      local left = request.deadline - node.now()
       local seconds = (request.is_settled or left < wait) and left or wait
       request.changed:wait(seconds > MIN_WAIT and seconds or MIN_WAIT)
     end
@@ -299,15 +302,14 @@ function Requests:restart()
 end
 
 -- The open request that a command stands for, if any.
-function Requests:find(command)
-  return command.session == self.session and command.origin == self.server.id
-    and self.open[command.number]
+function Requests:find(origin, session, number)
+  return session == self.session and origin == self.server.id and self.open[number]
 end
 
 --- Notes entries that have come from the leader: their changes need no retry.
 function Requests:logged(entries)
   for _, entry in ipairs(self.floor <= self.last and entries or {}) do
-    local request = codec.origin(entry) == self.server.id and self:find(codec.command(entry))
+    local request = self:find(codec.command(entry))
     if request and request.term == codec.term(entry) then
       request.is_settled = true
     end
@@ -315,8 +317,8 @@ function Requests:logged(entries)
 end
 
 --- Ends the change of a client here, once its command is applied.
-function Requests:applied(command, result, err)
-  local request = self:find(command)
+function Requests:applied(origin, session, number, result, err)
+  local request = self:find(origin, session, number)
   if not request then
     return
   elseif self.guards:is_outvoted() then

@@ -96,7 +96,7 @@ describe("the sessions of a server", function()
   it("are kept for as long as a retry of theirs can follow", function()
     local all = require("hearsay.raft.machine.sessions").new()
     local function apply(term, session)
-      return all:apply(term, { origin = "n1", session = session, number = 1, floor = 1 })
+      return all:apply(term, "n1", session, 1, 1)
     end
     assert.same({ true, true, false }, { apply(1, 70), apply(2, 60), apply(2, 70) })
     assert.same({ false, false }, { apply(3, 60), apply(3, 70) })

@@ -105,7 +105,7 @@ describe("a change at a Raft follower", function()
     local host, server = bench.follower()
     local call = host:change("a")
     local request = server.requests.open[1]
-    server.requests:applied({ origin = "n0", session = server.requests.session, number = 1 }, "ok")
+    server.requests:applied("n0", server.requests.session, 1, "ok")
     request:refuse(1)
     host:run()
     assert.equal("ok", call.result)

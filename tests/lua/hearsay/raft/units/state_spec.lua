@@ -9,8 +9,7 @@ end
 
 describe("Raft's sessions", function()
   local function apply(all, term, session, number, floor)
-    return all:apply(term,
-      { origin = "n1", session = session, number = number, floor = floor or 1 })
+    return all:apply(term, "n1", session, number, floor or 1)
   end
 
   it("invariant 7: take a request once, and none below the floor, also after a save", function()
@@ -25,10 +24,10 @@ describe("Raft's sessions", function()
 
   it("save the numbers of a session in order", function()
     local all = module("machine.sessions").new()
-    for _, number in ipairs({ 900, 70, 5000, 31, 444 }) do
+    for _, number in ipairs({ 900, 2, 70, 5000, 1, 4, 31, 444 }) do
       apply(all, 1, 7, number)
     end
-    assert.same({ 31, 70, 444, 900, 5000 }, all:save()[1][5])
+    assert.same({ 1, 2, 4, 31, 70, 444, 900, 5000 }, all:save()[1][5])
   end)
 
   it("keep a session until a later one has an entry in a term that is over", function()
