@@ -1,7 +1,9 @@
 /*** The C half of ./live: a connection to NATS, programs, and the lines that pass between them.
  * @module live.core */
 #include "bind/bind.h"
+#include "live/lane.h"
 #include "live/live.h"
+#include "live/messages.h"
 #include "live/rules.h"
 #include "node/statement.h"
 #include "wire/envelope.h"
@@ -137,6 +139,30 @@ static int diagnostic(lua_State *L)
   lua_pushlstring(L, d.statement.subject.data, d.statement.subject.length);
   lua_pushlstring(L, d.statement.value.data, d.statement.value.length);
   return 4;
+}
+
+/* Makes the type of connections. Pushes the function that opens one. */
+static void bind_connection(lua_State *L)
+{
+  static const luaL_Reg methods[] = {{"ask", messages_ask},
+                                     {"carry", lane_carry},
+                                     {"get", values_get},
+                                     {"max_payload", connection_max_payload},
+                                     {"next", messages_next},
+                                     {"purge", values_purge},
+                                     {"put", values_put},
+                                     {"reconnects", connection_reconnects},
+                                     {"send", messages_send},
+                                     {"server", connection_server},
+                                     {"subscribe", messages_subscribe},
+                                     {"unsent", messages_unsent},
+                                     {"unsubscribe", messages_unsubscribe},
+                                     {"use_bucket", values_use_bucket},
+                                     {"wait", messages_wait},
+                                     {nullptr, nullptr}};
+  static const luaL_Reg meta[] = {{"__gc", connection_close}, {nullptr, nullptr}};
+  bind_new_type(L, CONNECTION_TYPE, meta, methods);
+  lua_pushcfunction(L, connection_open);
 }
 
 int bind_live(lua_State *L)

@@ -11,18 +11,16 @@
 
 #include "base/system.h"
 #include "bind/bind.h"
-#include "live/lane.h"
-#include "live/live.h"
-#include "live/messages.h"
 #include "live/unblock.h"
 
 #include <fcntl.h>
 #include <string.h>
 
 enum {
-  PING_MS = 4000,        /* a server that misses two pings counts as lost */
-  RETRY_US = 250 * 1000, /* the pause after all servers have failed */
-  TLS_RETRY_US = 2000000 /* the same after a failed handshake, which is costly */
+  SPENT_BYTES = 256 << 10, /* the most that may wait to be destroyed */
+  PING_MS = 4000,          /* a server that misses two pings counts as lost */
+  RETRY_US = 250 * 1000,   /* the pause after all servers have failed */
+  TLS_RETRY_US = 2000000   /* the same after a failed handshake, which is costly */
 };
 
 static const char HANG_UP[] = "Expected 'PONG', got ''"; /* the library has no status for it */
@@ -186,6 +184,33 @@ static natsStatus open_requests(struct connection *c)
   return NATS_OK;
 }
 
+natsStatus connection_listen(struct connection *c, struct subscription *s)
+{
+  if (s->has_ended)
+    return NATS_OK;
+  return s->group == nullptr
+           ? natsConnection_SubscribeSync(&s->current, c->messages, s->subject)
+           : natsConnection_QueueSubscribeSync(&s->current, c->messages, s->subject, s->group);
+}
+
+static void destroy_spent(struct connection *c)
+{
+  while (c->spent_count > 0)
+    natsMsg_Destroy(c->spent[--c->spent_count]);
+  c->spent_bytes = 0;
+}
+
+/* We destroy messages in batches. The library frees them on a thread of its own, and would
+ * otherwise wake that thread for each message. */
+void connection_drop_first(struct connection *c)
+{
+  c->spent_bytes += (size_t)natsMsg_GetDataLength(c->first);
+  c->spent[c->spent_count++] = c->first;
+  c->first = nullptr;
+  if (c->spent_count == SPENT_MAX || c->spent_bytes >= SPENT_BYTES)
+    destroy_spent(c);
+}
+
 /* Does an event loop's part in closing a connection, which earlier libraries did themselves. */
 static void finish_detaching(struct connection *c)
 {
@@ -200,7 +225,13 @@ static void finish_detaching(struct connection *c)
 
 static void close_messages(struct connection *c)
 {
-  messages_forget(c);
+  if (c->first != nullptr)
+    connection_drop_first(c);
+  destroy_spent(c);
+  for (int i = 0; i < c->subscription_count; i++) {
+    natsSubscription_Destroy(c->subscriptions[i].current);
+    c->subscriptions[i].current = nullptr;
+  }
   natsConnection_Close(c->messages);
   if (c->is_detached && c->messages != nullptr)
     finish_detaching(c);
@@ -241,7 +272,7 @@ static natsStatus try_next_server(struct connection *c)
   if (s == NATS_OK)
     c->openings++;
   for (int i = 0; i < c->subscription_count && s == NATS_OK; i++)
-    s = messages_listen(c, &c->subscriptions[i]);
+    s = connection_listen(c, &c->subscriptions[i]);
   if (!is_unreachable(s))
     error_set(&c->trouble, "%s", s == NATS_OK ? "" : connection_reason(s));
   if (s != NATS_OK)
@@ -306,7 +337,7 @@ static void close_halves(struct connection *c)
   *c = (struct connection){.fd = -1};
 }
 
-static int close_connection(lua_State *L)
+int connection_close(lua_State *L)
 {
   close_halves(check(L));
   return 0;
@@ -327,7 +358,7 @@ static const char *why_unreachable(const struct connection *c, natsStatus s)
  * @treturn[2] nil
  * @treturn[2] string why not
  * @treturn[2] boolean true if a server did not answer or was full, so a later try may succeed */
-static int connect_to(lua_State *L)
+int connection_open(lua_State *L)
 {
   struct error e;
   luaL_checktype(L, 1, LUA_TTABLE);
@@ -378,7 +409,7 @@ static int connect_to(lua_State *L)
 /*** The server that it is connected to.
  * @treturn ?string its URL, without the login; nil while there is none
  * @treturn ?string the last complaint of a server, such as a missing permission */
-static int server(lua_State *L)
+int connection_server(lua_State *L)
 {
   char url[2 * URL_BYTES];
   struct connection *c = check(L);
@@ -394,7 +425,7 @@ static int server(lua_State *L)
 
 /*** How often the half for requests has found a server again. That server may have other values.
  * @treturn integer */
-static int reconnects(lua_State *L)
+int connection_reconnects(lua_State *L)
 {
   lua_pushinteger(L, check(L)->openings - 1);
   return 1;
@@ -402,31 +433,8 @@ static int reconnects(lua_State *L)
 
 /*** The longest message that the server takes.
  * @treturn integer bytes */
-static int max_payload(lua_State *L)
+int connection_max_payload(lua_State *L)
 {
   lua_pushinteger(L, natsConnection_GetMaxPayload(check(L)->requests));
   return 1;
-}
-
-void bind_connection(lua_State *L)
-{
-  static const luaL_Reg methods[] = {{"ask", messages_ask},
-                                     {"carry", lane_carry},
-                                     {"get", values_get},
-                                     {"max_payload", max_payload},
-                                     {"next", messages_next},
-                                     {"purge", values_purge},
-                                     {"put", values_put},
-                                     {"reconnects", reconnects},
-                                     {"send", messages_send},
-                                     {"server", server},
-                                     {"subscribe", messages_subscribe},
-                                     {"unsent", messages_unsent},
-                                     {"unsubscribe", messages_unsubscribe},
-                                     {"use_bucket", values_use_bucket},
-                                     {"wait", messages_wait},
-                                     {nullptr, nullptr}};
-  static const luaL_Reg meta[] = {{"__gc", close_connection}, {nullptr, nullptr}};
-  bind_new_type(L, CONNECTION_TYPE, meta, methods);
-  lua_pushcfunction(L, connect_to);
 }

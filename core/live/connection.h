@@ -57,6 +57,12 @@ struct connection {
 /* Takes one step towards a working connection, so that the owner sees each loss. */
 void connection_restore(struct connection *c);
 
+/* Subscribes at the current server, unless the subscription has ended. */
+natsStatus connection_listen(struct connection *c, struct subscription *s);
+
+/* Disposes of the message `first`, which must not be NULL. */
+void connection_drop_first(struct connection *c);
+
 /* The library's error, without its source location. */
 const char *connection_reason(natsStatus status);
 
@@ -71,6 +77,13 @@ const char *connection_denial(const struct connection *c, const char *subject, n
 /* Returns the string at a stack index, and keeps it alive for as long as the connection at index 1.
  * Returns NULL for nil. */
 const char *connection_keep(lua_State *L, int index);
+
+/* The constructor, the finalizer and the methods in connection.c. */
+int connection_open(lua_State *L);
+int connection_close(lua_State *L);
+int connection_max_payload(lua_State *L);
+int connection_reconnects(lua_State *L);
+int connection_server(lua_State *L);
 
 /* The methods in values.c. */
 int values_use_bucket(lua_State *L);

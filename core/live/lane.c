@@ -113,7 +113,7 @@ static bool carry_input(struct lane *l)
   for (natsMsg *message; (message = messages_peek(l->connection)) != nullptr;) {
     if (!carry_in(l, message))
       return false;
-    messages_drop_first(l->connection);
+    connection_drop_first(l->connection);
   }
   return true;
 }

@@ -14,7 +14,4 @@ void bind_processes(lua_State *L);
 /* Keeps SIGUSR1 from ending this process, and notes it for live.core.signals. */
 void os_catch_usr1(void);
 
-/* Makes the type of connections. Pushes the function that opens one. */
-void bind_connection(lua_State *L);
-
 #endif

@@ -10,10 +10,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-enum {
-  UNSENT_BYTES = 64 << 20, /* the most that may wait for a slow server */
-  SPENT_BYTES = 256 << 10  /* the most that may wait to be destroyed */
-};
+enum { UNSENT_BYTES = 64 << 20 }; /* the most that may wait for a slow server */
 
 static struct connection *check(lua_State *L)
 {
@@ -101,15 +98,6 @@ int messages_wait(lua_State *L)
 
 /* --- subscriptions ------------------------------------------------------ */
 
-natsStatus messages_listen(struct connection *c, struct subscription *s)
-{
-  if (s->has_ended)
-    return NATS_OK;
-  return s->group == nullptr
-           ? natsConnection_SubscribeSync(&s->current, c->messages, s->subject)
-           : natsConnection_QueueSubscribeSync(&s->current, c->messages, s->subject, s->group);
-}
-
 static struct subscription *find_subscription(struct connection *c, const char *subject)
 {
   for (int i = 0; i < c->subscription_count; i++)
@@ -130,7 +118,7 @@ int messages_subscribe(lua_State *L)
   struct subscription *earlier = find_subscription(c, luaL_checkstring(L, 2));
   if (earlier != nullptr && earlier->has_ended) {
     earlier->has_ended = false;
-    const natsStatus status = c->fd < 0 ? NATS_OK : messages_listen(c, earlier);
+    const natsStatus status = c->fd < 0 ? NATS_OK : connection_listen(c, earlier);
     earlier->has_ended = status != NATS_OK;
     return connection_push_result(L, earlier->subject, status);
   }
@@ -138,7 +126,7 @@ int messages_subscribe(lua_State *L)
   lua_settop(L, 3);
   struct subscription *new = &c->subscriptions[c->subscription_count];
   *new = (struct subscription){.subject = connection_keep(L, 2), .group = connection_keep(L, 3)};
-  natsStatus s = c->fd < 0 ? NATS_OK : messages_listen(c, new);
+  natsStatus s = c->fd < 0 ? NATS_OK : connection_listen(c, new);
   c->subscription_count += s == NATS_OK;
   return connection_push_result(L, new->subject, s);
 }
@@ -185,35 +173,6 @@ natsMsg *messages_peek(struct connection *c)
   return c->first;
 }
 
-static void destroy_spent(struct connection *c)
-{
-  while (c->spent_count > 0)
-    natsMsg_Destroy(c->spent[--c->spent_count]);
-  c->spent_bytes = 0;
-}
-
-/* We destroy messages in batches. The library frees them on a thread of its own, and would
- * otherwise wake that thread for each message. */
-void messages_drop_first(struct connection *c)
-{
-  c->spent_bytes += (size_t)natsMsg_GetDataLength(c->first);
-  c->spent[c->spent_count++] = c->first;
-  c->first = nullptr;
-  if (c->spent_count == SPENT_MAX || c->spent_bytes >= SPENT_BYTES)
-    destroy_spent(c);
-}
-
-void messages_forget(struct connection *c)
-{
-  if (c->first != nullptr)
-    messages_drop_first(c);
-  destroy_spent(c);
-  for (int i = 0; i < c->subscription_count; i++) {
-    natsSubscription_Destroy(c->subscriptions[i].current);
-    c->subscriptions[i].current = nullptr;
-  }
-}
-
 /*** The next message that has come. Earlier subscriptions go first.
  * @treturn[1] string text
  * @treturn[1] string the subject for the reply; or nil
@@ -228,7 +187,7 @@ int messages_next(lua_State *L)
   push_text(L, message);
   lua_pushstring(L, natsMsg_GetReply(message));
   lua_pushstring(L, natsMsg_GetSubject(message));
-  messages_drop_first(c);
+  connection_drop_first(c);
   return 3;
 }
 

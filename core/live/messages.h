@@ -23,15 +23,8 @@ bool messages_turn(struct connection *c, struct program *const *programs, int co
 /* Pushes the results of `connection:wait`, and returns their number. */
 int messages_push_state(lua_State *L, const struct connection *c);
 
-/* Subscribes at the current server, unless the subscription has ended. */
-natsStatus messages_listen(struct connection *c, struct subscription *s);
-
-/* Returns the next message that has come, or NULL. It stays the next until messages_drop_first. */
+/* Returns the next message that has come, or NULL. It stays the next until connection_drop_first. */
 natsMsg *messages_peek(struct connection *c);
-void messages_drop_first(struct connection *c);
-
-/* Destroys the subscriptions at the current server, and all messages that have come. */
-void messages_forget(struct connection *c);
 
 /* Queues a message for the server. `inbox` may be NULL. Fills `why` unless it returns NATS_OK. */
 [[nodiscard]] natsStatus messages_publish(struct connection *c, const char *subject,
