@@ -31,8 +31,15 @@ ALWAYS_INLINE void write_digits(char *end, uint64_t value)
                               "25262728293031323334353637383940414243444546474849"
                               "50515253545556575859606162636465666768697071727374"
                               "75767778798081828384858687888990919293949596979899";
-  for (; value >= 100; value /= 100)
+  for (; value >= 10000; value /= 10000) {
+    const uint32_t four = (uint32_t)(value % 10000);
+    memcpy(end -= 2, pairs + (size_t)(four % 100) * 2, 2);
+    memcpy(end -= 2, pairs + (size_t)(four / 100) * 2, 2);
+  }
+  if (value >= 100) {
     memcpy(end -= 2, pairs + value % 100 * 2, 2);
+    value /= 100;
+  }
   if (value >= 10)
     memcpy(end - 2, pairs + value * 2, 2);
   else
@@ -64,59 +71,55 @@ double number_from_decimal(uint64_t digits, int decimals)
   return (double)(int64_t)(quotient | has_remainder) * 0x1p-62 * power_of_two;
 }
 
-/* Returns value * 10^decimals, rounded as printf does: exactly, and a tie to the even neighbour. */
-static uint64_t scale_and_round(double value, int decimals)
+/* The number digits / 10^decimals. */
+struct decimal {
+  uint64_t digits;
+  int decimals;
+};
+
+/* Rounds a positive value to a number of decimals, and to more until it reads back as the same
+ * double. It rounds as printf does: exactly, and a tie to the even neighbour. */
+static struct decimal round_to_read_back(double value, int decimals)
 {
-  int exponent;
-  const uint64_t mantissa = (uint64_t)(int64_t)(frexp(value, &exponent) * 0x1p53);
-  /* 10^20 has more than 64 bits, so multiply by 5^decimals, and shift by that much less. */
-  const uint64_t power_of_five =
-    decimals == 0 ? 1 : 5 * (powers_of_ten[decimals - 1] >> (decimals - 1));
-  const uint128 exact = (uint128)mantissa * power_of_five;
-  const int shift = DBL_MANT_DIG - exponent - decimals;
-  const uint128 below_half = ((uint128)1 << (shift - 1)) - 1, is_odd = exact >> shift & 1;
-  return (uint64_t)((exact + below_half + is_odd) >> shift);
+  constexpr int FRACTION_BITS = DBL_MANT_DIG - 1;
+  uint64_t bits;
+  memcpy(&bits, &value, sizeof bits);
+  const uint64_t mantissa = (bits & ((1ULL << FRACTION_BITS) - 1)) | 1ULL << FRACTION_BITS;
+  /* value * 10^decimals is mantissa * fives / 2^shift, and the next double is `fives` further. The
+   * gap below a power of two is smaller, but in our range those have an exact text. */
+  uint64_t fives = powers_of_ten[decimals] >> decimals;
+  int shift = FRACTION_BITS + DBL_MAX_EXP - 1 - (int)(bits >> FRACTION_BITS) - decimals;
+  for (;; decimals++, fives *= 5, shift--) {
+    const uint128 exact = (uint128)mantissa * fives;
+    const uint64_t one = 1ULL << shift, rest = (uint64_t)exact & (one - 1);
+    const uint64_t error = rest < one - rest ? rest : one - rest;
+    if (2 * error < fives) {
+      const uint64_t below = (uint64_t)(exact >> shift);
+      return (struct decimal){below + (2 * rest + below % 2 > one), decimals};
+    }
+  }
 }
 
-/* Writes digits / 10^decimals with exactly that many decimals, of which there is at least one. */
-static size_t write_with_point(char *out, uint64_t digits, int decimals)
-{
-  const int count = count_digits(digits);
-  const size_t whole = count > decimals ? (size_t)(count - decimals) : 1;
-  const size_t length = whole + 1 + (size_t)decimals;
-  memset(out, '0', NUMBER_INT_MAX);
-  write_digits(out + length, digits);
-  for (size_t i = 0; i < whole; i++)
-    out[i] = out[i + 1];
-  out[whole] = '.';
-  return length;
-}
-
-/* Writes digits / 10^decimals, without zeros at its end, but with a digit after the point. */
-static size_t write_decimal(char *out, uint64_t digits, int decimals)
-{
-  for (; decimals >= 4 && digits % 10000 == 0; decimals -= 4)
-    digits /= 10000;
-  for (; decimals >= 1 && digits % 10 == 0; decimals--)
-    digits /= 10;
-  if (decimals == 0)
-    return write_with_point(out, digits * 10, 1);
-  return write_with_point(out, digits, decimals);
-}
-
-/* Writes a value from MIN_PLAIN to MAX_PLAIN with 15 digits, or as many more as it needs. */
+/* Writes a value from MIN_PLAIN to MAX_PLAIN with 15 digits, or as many more as it needs. It leaves
+ * out the zeros at the end, except for one right after the point. */
 static size_t write_plain(char *out, double value)
 {
-  int decimals = 14; /* for 15 digits, if the value is from 1 to 10 */
-  if (value < 1)     /* each of these doubles is the first one above its power of ten */
-    decimals += 1 + (value < 0.1) + (value < 0.01) + (value < 0.001);
-  else
-    decimals -= count_digits((uint64_t)(int64_t)value) - 1;
-  const int most = decimals + 2; /* 17 digits always read back as the same double */
-  uint64_t digits = scale_and_round(value, decimals);
-  while (decimals < most && number_from_decimal(digits, decimals) != value)
-    digits = scale_and_round(value, ++decimals);
-  return write_decimal(out, digits, decimals);
+  const uint64_t whole = (uint64_t)(int64_t)value;
+  const int point = count_digits(whole);
+  /* Each of these doubles is the first one above its power of ten. */
+  const int zeros = (value < 1) + (value < 0.1) + (value < 0.01) + (value < 0.001);
+  struct decimal d = round_to_read_back(value, DBL_DIG - point + zeros);
+  uint64_t fraction = whole == 0 ? d.digits : d.digits - whole * powers_of_ten[d.decimals];
+  for (; d.decimals > 4 && fraction % 10000 == 0; d.decimals -= 4)
+    fraction /= 10000;
+  for (; d.decimals > 1 && fraction % 10 == 0; d.decimals--)
+    fraction /= 10;
+  const size_t length = (size_t)point + 1 + (size_t)d.decimals;
+  memset(out, '0', NUMBER_INT_MAX);
+  write_digits(out + point, whole);
+  out[point] = '.';
+  write_digits(out + length, fraction);
+  return length;
 }
 
 size_t number_write_double(char *out, double value)
