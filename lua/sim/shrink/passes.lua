@@ -261,6 +261,7 @@ end
 -- The order --------------------------------------------------------------------
 
 local CHEAP = all {
+  when(IF.too_long_to_write, { step(reduce.rate) }), -- first, since it makes every later run cheap
   step(one_outage.try),
   when(IF.faults, { without_faults }),
   when(IF.nodes_may_go, { step(rule_out_one_node), step(reduce.node_count) }),
@@ -270,7 +271,6 @@ local CHEAP = all {
   when(IF.leader, { step(reduce.explicit_load) }),
   step(reduce.explicit_faults),
   when(IF.servers, { step(focus.on_witness), step(focus.on_fault), renew_budget }),
-  when(IF.too_long_to_write, { step(reduce.rate) }),
   when(IF.long_generated_load, { step(reduce.load_end) }),
   write_load,
   when(IF.read_back, { step(reduce.reads) }),
