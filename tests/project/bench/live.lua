@@ -18,8 +18,8 @@ done
 kill $node $server]]
 
 function live.run(bench)
-  if not bench.wants("live") or not os.execute("[ -x live ] && command -v nats-server >/dev/null")
-  then
+  if not bench.wants("live, a request")
+    or not os.execute("[ -x live ] && command -v nats-server >/dev/null") then
     return
   end
   local folder = bench.folder .. "/nats"

@@ -28,7 +28,7 @@ local function compare(bench)
     local etcd, is_alone = theirs[i], ours.clients == 1
     for _, row in ipairs({
       { name = "CPU", unit = "us/write", figure = ours.cpu_us, baseline = etcd.cpu_us,
-        target = not is_alone and 2 or nil },
+        target = is_alone and 1 / 1.1 or 2 },
       { name = "median", unit = "ms", figure = ours.median_ms or 0, baseline = etcd.median_ms,
         target = is_alone and 1 or nil },
       { name = "rate", unit = "writes/s", figure = ours.rate, baseline = etcd.rate, faster = true },
