@@ -5,8 +5,7 @@ local policy = require "sim.verdict.policy"
 
 local SIGNS = { VALID = "✔", DOUBT = "!", DEFECT = "!", UNKNOWN = "?", INVALID = "✘",
   OVERLOOKED = "✘", SAME = "=" }
-local AMENDMENTS = { { "calm", "in a workload of Maelstrom without faults" },
-  { "lenient", "with `--no-strict`" }, { "search", "in a search" },
+local AMENDMENTS = { { "lenient", "with `--no-strict`" }, { "search", "in a search" },
   { "slowed", "if a search chose the latency or the size" },
   { "short", "in a short load" }, { "ranked", "in `compare`" },
   { "compared", "if a challenge or a search adds `--converge`" } }

@@ -2,6 +2,7 @@
 --- task, and must leave the node as it is. So it reads a map's store, since the map's own methods
 --- would delete expired entries.
 
+local cluster = require "hearsay.internal.cluster"
 local dispatch = require "hearsay.dispatch"
 local json = require "hearsay.json"
 local lists = require "hearsay.internal.lists"
@@ -63,9 +64,15 @@ end
 
 ---@param object table
 ---@return any
+local function own_state(object)
+  return unordered(json.decode(text_of(object:state())))
+end
+
+---@param object table
+---@return any
 local function own_value(object)
   local has_value = type(object.value) == "function"
-  return unordered(json.decode(text_of(has_value and object:value() or object:state())))
+  return has_value and unordered(json.decode(text_of(object:value()))) or own_state(object)
 end
 
 ---@param object table
@@ -75,7 +82,9 @@ local function own_items(object)
   if type(value) ~= "table" or value == json.null or json.is_array(value) then
     return { { "value", value } }
   end
-  return lists.map(sorted.keys(value), function(key) return { key, value[key] } end)
+  return lists.map(sorted.keys(value), function(key)
+    return value[key] == cluster.id and { key } or { key, value[key] } -- a state may name its sender
+  end)
 end
 
 ---@type table<string, hearsay.internal.inspection.Reader>
@@ -125,7 +134,7 @@ function answers.summaries()
   return each_replica(function(entry, reader)
     local summary = text_of(reader.summary(entry.object))
     return { name = entry.name, window = entry.window, summary = summary,
-      version = reader == READERS.other and text_of(entry.object:state()) or summary }
+      version = reader == READERS.other and text_of(own_state(entry.object)) or summary }
   end)
 end
 

@@ -19,6 +19,7 @@ local silence = {}
 
 local GRACE_US = 5000000 -- the time after a fault in which that fault may explain a time-out
 local MIN_TIMEOUTS = 2 -- a node has stopped only after this many time-outs in a row
+local FIRED_US = 2500000 -- a timer with such a period has fired in vain while a request timed out
 
 ---@type table<sim.Operation[], sim.Silence[]>
 local found_in = setmetatable({}, { __mode = "k" })
@@ -33,6 +34,21 @@ local function fault_free_from(run)
     from_us = math.max(from_us, (is_permanent and window.from_us or window.to_us) + GRACE_US)
   end
   return from_us
+end
+
+--- Whether a handler keeps a client waiting for good: the run has no fault, the request is not meant
+--- to block, and the script has no timer or time-out left that could wake the handler.
+---@param run sim.Run
+---@return boolean
+function silence.is_deadlock(run)
+  local waits = run.policy == "maelstrom" and timeline.is_fault_free(run) and run.pending or {}
+  local function may_wake(wait)
+    return not wait.is_library and (wait.period_us or wait.left_us and math.huge or 0) > FIRED_US
+  end
+  local function is_blocked(wait)
+    return wait.requests ~= nil and not wait.left_us
+  end
+  return lists.find(waits, is_blocked) ~= nil and not lists.find(waits, may_wake)
 end
 
 ---@param run sim.Run
@@ -62,8 +78,9 @@ local function search(run)
         or op.invoke_us >= healed_us and cause and cause.kind ~= "reply" and cause.kind ~= "ignored"
     end
   end
+  local enough = silence.is_deadlock(run) and 1 or MIN_TIMEOUTS
   return lists.map(ending.live_nodes(run), function(id)
-    return is_proven[id] and by_node[id].count >= MIN_TIMEOUTS and by_node[id] or nil
+    return is_proven[id] and by_node[id].count >= enough and by_node[id] or nil
   end)
 end
 

@@ -15,6 +15,7 @@ local shrunk = require "sim.show.shrunk"
 local summary = require "sim.explore.summary"
 local terminal = require "cli.terminal"
 local totals_of = require "sim.explore.totals"
+local workloads = require "sim.workloads"
 
 local screen = {}
 
@@ -176,6 +177,17 @@ local function one_node_hint(found, workload)
     .. "program is meant for one node, add --challenge %s."):format(task.name)) or nil
 end
 
+-- A generated workload may send what no client would, until the user has edited it.
+---@param workload string?
+---@return sim.AccountItem?
+local function random_requests_hint(workload)
+  if not (workload and workloads.get(workload).is_generated) then
+    return nil
+  end
+  return items_of.new("condition", "Note", ("%s sends random requests. If no client would send "
+    .. "such a request, remove it there, or list its fields and their values."):format(workload))
+end
+
 --- Prints the end of a search.
 ---@param totals sim.Totals
 ---@param verdict sim.Verdict
@@ -186,6 +198,7 @@ function screen.totals(totals, verdict, opts, about)
   local page, title = pages.new(style), title_of(totals, opts, about.workload)
   local items = failed and caveats_of(failed, opts) or {}
   lists.append(items, { about.caveat and items_of.new("condition", "Note", about.caveat) })
+  lists.append(items, { verdict.valid ~= true and random_requests_hint(about.workload) or nil })
   if failed and failed.shrunk then
     summary.add(page, totals)
     if not accounts.find(failed.shrunk.account, "remedy") then

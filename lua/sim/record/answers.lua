@@ -18,6 +18,7 @@ local answers = {}
 
 local OF_KEYS = { "key_does_not_exist", "key_already_exists", "precondition_failed" }
 local DECLINES = { "txn_conflict", table.unpack(OF_KEYS) }
+local FIRST_OWN_CODE = 1000
 
 -- Whether a workload's list names an error. A script's own error may also be listed by its code, as
 -- in "code_1001".
@@ -43,6 +44,9 @@ function answers.of(asker, f, err)
   if declared then
     return is_listed(declared, err) and "done" or "failed"
   elseif is_own and lists.contains(OF_KEYS, err.name) then
+    return "done"
+  elseif asker.rules.is_generated
+    and (err.name == "abort" or (err.code or 0) >= FIRST_OWN_CODE) then
     return "done"
   elseif is_listed(asker.rules.declines or DECLINES, err) then
     return "declined"

@@ -18,6 +18,7 @@ local warnings = require "sim.base.warnings"
 ---| "disconnected graph" # the script's graph has separate parts; this leads to no finding
 ---| "different commits" # a node lacks committed offsets at the end
 ---| "replicas differ" # the nodes differ in an object of the library at the end
+---| "keeps refusing" # a kind of generated request gets only error 11 in the end
 ---| "data race" # a program's race detector reported a race
 ---| "graph fails" # a real node could not build the graph
 ---| "other program" # only in a stored run: another program ran in place of the script
@@ -63,6 +64,7 @@ incidents.LABELS = {
   ["different commits"] = "different commits", ["data race"] = "data races",
   ["disconnected graph"] = "disconnected graph", ["census failed"] = "census failed",
   ["traceback"] = "tracebacks", ["replicas differ"] = "replicas differ",
+  ["keeps refusing"] = "keeps refusing",
 }
 
 local text, integer = schema.text, schema.integer

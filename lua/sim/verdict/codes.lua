@@ -21,6 +21,7 @@
 ---| "diverged"
 ---| "defect"
 ---| "replicas differ"
+---| "deadlock"
 ---| "inconclusive"
 ---| "unsettled"
 ---| "availability"
@@ -43,6 +44,7 @@
 ---| "bad field"
 ---| "endless retries"
 ---| "hung"
+---| "keeps refusing"
 ---| "ignored"
 ---| "mostly fails"
 ---| "restarted"
@@ -140,6 +142,9 @@ return {
   { code = "replicas differ", class = "violation", mark = "OVERLOOKED", traits = { "incident" },
     except = { hearsay = "INVALID", strict = "INVALID", latency = "DEFECT", lenient = "DEFECT" },
     meaning = "quiet nodes differ in an object that the library replicates" },
+  { code = "deadlock", class = "hang", mark = "OVERLOOKED", traits = { "stall" },
+    except = { lenient = "DOUBT", latency = "VALID" },
+    meaning = "without any fault, a request of Maelstrom waits, and no timer can end that" },
   { code = "inconclusive", class = "gap", mark = "INVALID", traits = { "failed operations" },
     except = { hearsay = "UNKNOWN", search = "UNKNOWN" },
     meaning = "the checker found errors that the client may have caused" },
@@ -196,8 +201,11 @@ return {
     except = { latency = "VALID" },
     meaning = "a node repeats a failing request without a pause" },
   { code = "hung", class = "hang", mark = "DOUBT", traits = { "stall" },
-    except = { calm = "OVERLOOKED", lenient = "DOUBT", latency = "VALID" },
+    except = { latency = "VALID" },
     meaning = "a node stopped answering for good, or never answered while others did" },
+  { code = "keeps refusing", class = "hang", mark = "DOUBT", traits = { "incident" },
+    except = { latency = "VALID" },
+    meaning = "after `--recovery`, a kind of generated request gets only error 11" },
   { code = "ignored", class = "hang", mark = "DOUBT",
     meaning = "a node wrote an undeliverable line, so its later output is ignored" },
   { code = "mostly fails", class = "hang", mark = "DOUBT",

@@ -2,7 +2,6 @@
 --- records of sim.verdict.codes, and this file chooses which of them apply.
 
 local codes = require "sim.verdict.codes"
-local timeline = require "sim.record.timeline"
 local workloads = require "sim.workloads"
 
 --- The names of the base policies. "maelstrom" judges nodes in one of Maelstrom's workloads.
@@ -15,9 +14,6 @@ local workloads = require "sim.workloads"
 --- "lenient" applies with --no-strict: the findings that the checker overlooks only warn. "strict"
 --- applies with --strict: those findings rank with the checker's own, so a script error is the
 --- cause even if the history is wrong too.
----
---- "calm" applies to a run of one of Maelstrom's workloads without any fault. None of its requests
---- may block, so nothing excuses a node that stops answering.
 ---
 --- "short" applies with --load or --operations: a shrunk run has very few operations, and its
 --- command must still pass once the bug is repaired.
@@ -34,7 +30,6 @@ local workloads = require "sim.workloads"
 --- "hopeless" applies if a challenge has stopped the run for sending too many messages. "ranked"
 --- applies in `compare`, which holds the rows of its table to the limits, and not single runs.
 ---@alias sim.Amendment "lenient"|"strict"|"short"|"search"|"compared"|"latency"
----| "calm"
 ---| "slowed"
 ---| "deadline"
 ---| "hopeless"
@@ -86,9 +81,6 @@ function policy.of(run, ...)
   local amendments = { ... }
   if run.opts.strict then
     table.insert(amendments, 1, "strict")
-  end
-  if run.policy == "maelstrom" and timeline.is_fault_free(run) then
-    table.insert(amendments, 1, "calm")
   end
   if run.opts.load or run.opts.operations then
     table.insert(amendments, "short")

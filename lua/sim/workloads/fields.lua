@@ -94,6 +94,8 @@
 --   run's report animates how those values spread. Every other operation must return a list of such
 --   values
 -- @tfield[opt] boolean has_topology whether it uses `--topology`, which the screen then shows
+-- @tfield[opt] boolean is_generated whether it comes from `workloads.from_fields`. A node that
+--   declines a random request with an error of its own has then done its work
 -- @tfield[opt] boolean is_vague whether even a definite error leaves the outcome of a write unknown
 -- @tfield[opt] boolean is_patient whether a worker keeps its client after an unknown outcome. By
 --   default it gets a new one
@@ -175,7 +177,7 @@ return {
     "timeout", "replies", "declines", "styles", "read_back", "new_work", "checks_probes",
     "before_final", "contents", "census", "smaller", "is_about", "words", "defects",
     "has_too_little", "excuse", "symptoms", "explore", "spreads", "has_topology", "is_vague",
-    "is_patient", "at_random", "is_fallback" },
+    "is_patient", "at_random", "is_fallback", "is_generated" },
   operation_type = { "value", "request", "reply", "is_read", "perform", "result", "misfit",
     "answers", "is_optional", "probe", "marks", "message", "is_local", "may_block" },
 }

@@ -15,6 +15,7 @@ local sorted = require "hearsay.sorted"
 ---@class sim.FieldType
 ---@field has fun(value: any): boolean whether a value is of this type
 ---@field values any[] the values that a request gets unless a reply has a better one
+---@field fresh? fun(number: integer): any a value that is probably new
 
 --- An object in a reply.
 ---@class sim.HeardObject
@@ -22,6 +23,7 @@ local sorted = require "hearsay.sorted"
 ---@field request table the fields of the request that got the reply
 
 local REUSED = 0.75 -- the share of requests that take values from a reply, if any fits
+local FRESH = 0.2 -- the share of new values, without which a service runs out of unused names
 local REMEMBERED = 8 -- objects for each type of request
 
 ---@param name string
@@ -38,14 +40,16 @@ end
 
 ---@type table<string, sim.FieldType>
 local TYPES = {
-  any = { has = function(value) return value ~= json.null end, values = { 1, 2, 3, 4, 5 } },
+  any = { has = function(value) return value ~= json.null end, values = { 1, 2, 3, 4, 5 },
+    fresh = math.tointeger },
   integer = { has = is_a("integer"), values = { -1, 0, 1, 2, 3, 5 } },
   natural = { has = function(value) return math.type(value) == "integer" and value >= 0 end,
     values = { 0, 1, 2, 3, 5 } },
   number = { has = is_a("number"), values = { -1, 0, 0.5, 1, 2, 3 } },
   seconds = { has = function(value) return type(value) == "number" and value >= 0 end,
     values = { 0.1, 0.5, 1, 2 } },
-  string = { has = is_a("string"), values = { "a", "b", "c" } },
+  string = { has = is_a("string"), values = { "a", "b", "c" },
+    fresh = function(number) return "s" .. number end },
   boolean = { has = is_a("boolean"), values = { true, false } },
   array = { has = json.is_array, values = { json.array() } },
   object = { has = function(value) return is_table(value) and not json.is_array(value) end,
@@ -77,6 +81,10 @@ local function draw(field, random)
     return field(random)
   elseif type(field) == "string" and field:find("%?$") and random:upto(2) == 1 then
     return nil
+  end
+  local fresh = (type_of(field) or {}).fresh
+  if fresh and random:unit() < FRESH then
+    return fresh(random:upto(9999))
   end
   local values = type(field) == "table" and field or assert(type_of(field)).values
   return values[random:upto(#values)]
@@ -197,6 +205,6 @@ return function(requests)
   for name in pairs(requests) do
     operations[name] = { perform = perform, may_block = true } -- its fields do not tell
   end
-  return { operations = operations,
+  return { operations = operations, is_generated = true,
     generator = function(_, random) return new_generator(requests, random) end }
 end

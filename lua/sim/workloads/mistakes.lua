@@ -144,6 +144,17 @@ local function inspect_operation(name, operation, found)
   end
 end
 
+---@param check function?
+---@return boolean
+local function is_built_in_checker(check)
+  for name, module in pairs(check and package.loaded or {}) do
+    if name:find("^sim%.checkers%.") and type(module) == "table" and module.check == check then
+      return true
+    end
+  end
+  return false
+end
+
 --- Records the mistakes of a workload that has just been loaded. Raises for a mistake that would
 --- break every run.
 ---@param workload table
@@ -158,6 +169,10 @@ function mistakes.inspect(workload, path)
   end
   if workload.check ~= nil and type(workload.check) ~= "function" then
     error(("check is a %s, not a function"):format(type(workload.check)), 0)
+  end
+  if workload.is_generated and is_built_in_checker(workload.check) then
+    error("a built-in checker cannot read the results of workloads.from_fields, which are whole "
+      .. "replies. Use its workload, such as -w lin-kv, or write your own `operations`", 0)
   end
   for _, field in ipairs({ "replies", "styles", "words" }) do
     if workload[field] and type(workload[field]) ~= "table" then

@@ -30,6 +30,7 @@
 ---@field explore? table settings for `explore`. `faults` lists further faults to try. `needs_outages` is true if faults must last for many seconds
 ---@field spreads? string the name of the operation whose value must reach every node. The run's report animates how those values spread. Every other operation must return a list of such values
 ---@field has_topology? boolean whether it uses `--topology`, which the screen then shows
+---@field is_generated? boolean whether it comes from `workloads.from_fields`. A node that declines a random request with an error of its own has then done its work
 ---@field is_vague? boolean whether even a definite error leaves the outcome of a write unknown
 ---@field is_patient? boolean whether a worker keeps its client after an unknown outcome. By default it gets a new one
 ---@field at_random? boolean whether a random free worker takes the next operation. By default the workers take turns

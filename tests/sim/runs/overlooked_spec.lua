@@ -29,6 +29,7 @@ describe("./sim test", function()
 
     local function in_turn(names)
       return workload([[write = { value = any, reply = {} }, delete = { value = any, reply = {} },
+        stats = { value = any, reply = {}, is_read = true },
         read = { value = any, reply = { value = any }, is_read = true }]], ([[
         check = require("sim.checkers.linearizable").check,
         generator = function()
@@ -44,6 +45,12 @@ describe("./sim test", function()
       local ran = test(REGISTER:format(3), in_turn('"read", "write"'))
       assert.matches("INVALID +a key that was written does not exist", ran.out)
       assert.equal(0, test(REGISTER:format(1000), in_turn('"read", "write"')).status)
+    end)
+
+    it("also fails beside another operation that only reads", function()
+      local script = REGISTER:format(3)
+        .. 'node.on("stats", function() return { type = "stats_ok" } end)'
+      assert.equal(1, test(script, in_turn('"read", "write", "stats"')).status)
     end)
 
     it("passes if another operation deletes", function()
@@ -63,6 +70,17 @@ describe("./sim test", function()
       local ran = test(HANGS, "--node-count 1 --time-limit 20")
       assert.matches("INVALID +n0 stopped answering", ran.out)
       assert.equal(0, test(HANGS, "--node-count 1 --time-limit 20 --no-strict").status)
+    end)
+
+    it("fails although only one request has timed out", function()
+      local ran = test(HANGS, "--node-count 1 --concurrency 1 --time-limit 5")
+      assert.matches("INVALID +n0 stopped answering.*1 later request timed out", ran.out)
+    end)
+
+    it("only warns while a timer may still end the wait", function()
+      local ran = test(HANGS .. " node.after(100, function() never:notify() end)",
+        "--node-count 1 --time-limit 20")
+      assert.matches("WARNING +VALID in Maelstrom, but n0 stopped answering", ran.out)
     end)
 
     it("passes in the user's workload, whose requests may block", function()

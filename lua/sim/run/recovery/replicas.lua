@@ -23,8 +23,8 @@ local warnings = require "sim.base.warnings"
 ---@class sim.ReplicaSummary
 ---@field name string
 ---@field window number? set if the library shares the object: the seconds between its messages
----@field summary string equal on nodes that agree
----@field version string changes with each change of the object
+---@field summary string its value, which may be a view that depends on the node
+---@field version string its state. Nodes agree if either of the two is equal
 
 ---@class sim.ReplicaItems
 ---@field noun string what an item is called
@@ -48,8 +48,8 @@ local MIN_WORK = 200000 -- the wait may cost this much, or twice the work of the
 
 local NEVER_SHARED = 'The script stores "%s", but does not give it to gossip.start. If the '
   .. "nodes are meant to differ, leave out --converge."
-local OWN_CLASS = "The result of `merge` must not depend on the order of the states. Objects are "
-  .. "compared by their method `value`, or else by `state`."
+local OWN_CLASS = "The result of `merge` must not depend on the order of the states. Objects "
+  .. "agree if their `state` is equal, or their `value`."
 
 ---@param world table
 ---@param subject string
@@ -124,7 +124,10 @@ local function look(run)
     end)
     local is_compared = #alike == #ids
       and (first.window or run.opts.converge and not run.rules.contents)
-    if is_compared and lists.find(alike, function(one) return one.summary ~= first.summary end) then
+    local function differ_in(field)
+      return lists.find(alike, function(one) return one[field] ~= first[field] end)
+    end
+    if is_compared and differ_in("summary") and differ_in("version") then
       table.insert(differences, { place = place, name = first.name, window = first.window,
         versions = table.concat(lists.map(alike, function(one) return one.version end), "\n") })
     end
@@ -139,13 +142,14 @@ end
 local function wait_until_quiet(run, differences)
   local world, began_us, since_us = run.world, run:time_us(), {}
   local max_work = world:node_work() + math.max(MIN_WORK, 2 * world:node_work())
+  local timer = settling.longest_timer(run, MAX_TIMER) -- the window of a script's own gossip
   local for_nodes = math.max(MIN_HOLD, 2 * timing.outage(run), run.opts.recovery or 0,
-    timers.FIRINGS * settling.longest_timer(run, MAX_TIMER))
+    timers.FIRINGS * timer)
   while differences[1] do
     local now_us, may_settle = run:time_us(), false
     for _, difference in ipairs(differences) do
       local key = difference.place .. " " .. difference.versions
-      local hold_us = 1e6 * math.max(for_nodes, WINDOWS * (difference.window or 0))
+      local hold_us = 1e6 * math.max(for_nodes, WINDOWS * (difference.window or timer))
       since_us[key] = since_us[key] or now_us
       if now_us - since_us[key] >= hold_us then
         return difference
@@ -230,7 +234,7 @@ local function report(run, difference)
     local node = lists.find(ids, function(id)
       return not value.equal(first.shown[id], first.shown[ids[1]])
     end)
-    local is_silent = not difference.window and run.counts.servers.sent == 0
+    local is_silent = not difference.window and run.world:counts().servers.sent == 0
     incidents.add(run, { kind = "replicas differ", node = node or ids[1],
       summary = (is_silent and 'the nodes differ in "%s", which is stored but never shared'
         or 'the replicas of "%s" differ in the end'):format(name),

@@ -62,6 +62,24 @@ local function first_stuck(run, probes)
   end
 end
 
+-- Returns a probe of a generated workload whose kind has worked in the run, but which no node has
+-- answered with anything but error 11 so far. That may be a leak, or a store that is full by design.
+---@param run sim.Driver
+---@param probes sim.Probe[]
+---@return sim.Probe?
+local function first_refused(run, probes)
+  local has_reply = {}
+  for _, probe in ipairs(probes) do
+    has_reply[probe.f] = has_reply[probe.f] or probe.is_answered or probe.is_spent
+      or probe.err and probe.err.name ~= "temporarily_unavailable"
+  end
+  return lists.find(run.rules.is_generated and probes or {}, function(probe)
+    return not has_reply[probe.f] and lists.find(run.history, function(op)
+      return op.f == probe.f and op.outcome == "ok"
+    end)
+  end)
+end
+
 -- Whether a node does answer a probe, but with a malformed reply. Such a node is not stuck, and
 -- more time would not help. The reply is a finding of its own.
 ---@param run sim.Driver
@@ -99,7 +117,7 @@ local function attempt(run, progress)
   local samples, seconds = probing.samples(run.history), progress.seconds
   local began_us, set_timers = run:time_us(), timers.of(run)
   local probes = probing.run(run, samples, seconds, function(all)
-    return not first_stuck(run, all)
+    return not (first_stuck(run, all) or first_refused(run, all))
   end)
   run:note_wait(began_us)
   local stuck = first_stuck(run, probes)
@@ -123,6 +141,13 @@ local function attempt(run, progress)
     problem.is_refusal = is_served and stuck.err and stuck.err.definite or nil
     run.unserved = { began_us = began_us, timers = set_timers, probe = stuck }
     return false
+  end
+  local refused = first_refused(run, probes)
+  if refused and refused.err then
+    incidents.add(run, { kind = "keeps refusing", node = refused.node,
+      summary = ("in the end, every %s got error 11 for %g s"):format(refused.f, seconds),
+      text = ("refuses every %s: %s"):format(refused.f, refused.err.text),
+      advice = "Does a handler keep a slot or a lock? A refusal for good needs another code." })
   end
   run.has_recovered = probing.are_all_served(samples, probes) or nil
   run.serving = nodes_serving(run, probes)

@@ -7,6 +7,7 @@
 
 local histories = require "sim.record.history"
 local proof = require "sim.run.settling.proof"
+local settling = require "sim.run.settling"
 local warnings = require "sim.base.warnings"
 
 ---@class sim.LatePass
@@ -37,8 +38,9 @@ local function refute(run, pass)
     end
     return other.results.workload["valid?"] ~= false
   end
-  return (select(2, proof.run(run, { seconds = pass.seconds, work = run.world:work() },
-    has_values)))
+  local arrival = { seconds = pass.seconds, work = run.world:work(),
+    timer = settling.longest_timer(run, proof.MAX_TIMER) }
+  return (select(2, proof.run(run, arrival, has_values)))
 end
 
 --- Asks for the proof, if the run needs one. Call it once the history is complete.

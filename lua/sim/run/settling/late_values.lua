@@ -19,6 +19,7 @@ local interrupts = require "sim.base.interrupts"
 local lacks = require "sim.run.settling.lacks"
 local lists = require "sim.base.lists"
 local own_workload = require "sim.run.settling.own_workload"
+local proof = require "sim.run.settling.proof"
 local records = require "sim.record"
 local results = require "sim.run.results"
 local script_errors = require "sim.diagnosis.script_errors"
@@ -104,7 +105,8 @@ local function wait(run, checked, lacking)
     local is_judged = not lacks_in_history or checked.result["valid?"] ~= false
     local is_good = is_judged and not lacks_in(view, checked)[1]
     if is_good and not arrival then
-      arrival = { seconds = seconds, missed_seconds = missed_seconds, work = run.world:work() }
+      arrival = { seconds = seconds, missed_seconds = missed_seconds, work = run.world:work(),
+        timer = settling.longest_timer(run, proof.MAX_TIMER) }
     end
     return { is_good = is_good, is_last = is_good, is_read = true,
       extent = settling.extent(checked.result) }

@@ -5,17 +5,22 @@
 --- and then reads only once. The values were late if that run has them, and lost otherwise.
 ---
 --- Without the earlier reads, the nodes and the network draw other random numbers, so the values
---- may take longer by chance. Nodes that still send messages therefore get a second, longer run.
+--- may take longer by chance. Nodes that still send messages therefore get a second, longer run. So
+--- do nodes with a timer that the first run may not have outlasted.
 
 local ending = require "sim.diagnosis.ending"
+local timers = require "sim.run.recovery.timers"
 
 --- When the repeated reads of a run first lacked nothing.
 ---@class sim.Arrival
 ---@field seconds number the time since the load ended
 ---@field missed_seconds integer? the time of the last reads before that
 ---@field work integer the work of the run until then, in the units of `world:work`
+---@field timer number the longest timer of the nodes, in seconds
 
-local proof = {}
+local proof = {
+  MAX_TIMER = 600, -- seconds; no proof waits for a longer one
+}
 
 local MARGINS = { 2, 8 } -- each run waits this many times the delay; other seeds need a margin too
 local SPARE_WORK = 1000000 -- for the checks that follow the reads
@@ -52,8 +57,9 @@ end
 ---@return sim.LongerWait?
 function proof.run(run, arrival, has_values)
   local refutation ---@type sim.LongerWait?
-  for _, margin in ipairs(MARGINS) do
-    local seconds = margin * math.max(1, math.ceil(arrival.seconds))
+  local delay, for_timers = math.max(1, math.ceil(arrival.seconds)), timers.FIRINGS * arrival.timer
+  for at, margin in ipairs(MARGINS) do
+    local seconds = math.max(margin * delay, at == #MARGINS and math.ceil(for_timers) or 0)
     local other, gap, is_silent = read_once_after(run, seconds,
       2 * margin * arrival.work + SPARE_WORK)
     if not other then
@@ -62,10 +68,11 @@ function proof.run(run, arrival, has_values)
       return nil, refutation or { seconds = seconds, crash = other.problems[1].text }
     elseif has_values(other) then
       return other
-    end
-    refutation = { seconds = seconds, needs_reads = true, is_silent = is_silent or nil }
-    if is_silent then
-      break
+    elseif seconds >= for_timers then
+      refutation = { seconds = seconds, needs_reads = true, is_silent = is_silent or nil }
+      if is_silent then
+        break
+      end
     end
   end
   return nil, refutation

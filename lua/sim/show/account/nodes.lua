@@ -55,8 +55,8 @@ function nodes.hung(found, judged)
   end
   for i, of in ipairs({ table.unpack(stopped, 1, SILENCES) }) do
     rows[i] = row(i == 1 and "Stopped" or "", severity,
-      ("%s last answered at %s. %s later requests timed out, starting with the %s at %s."):format(
-        of.node, format.seconds(of.last_us * 1000), format.whole(of.count),
+      ("%s last answered at %s. %s timed out, starting with the %s at %s."):format(
+        of.node, format.seconds(of.last_us * 1000), format.count(of.count, "later request"),
         workloads.message(run.workload, of.first.f), format.seconds(of.first.invoke_us * 1000)),
       { kind = "silence", log = ("node-logs/%s.log"):format(of.node),
         case = witness.case(of.first), depth = i > 1 and "full" or nil })

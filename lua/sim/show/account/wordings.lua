@@ -88,6 +88,8 @@ return {
   ["no handler"] = { topic = "refused message" },
   ["bad field"] = { topic = "refused message" },
   ["endless retries"] = {},
+  ["deadlock"] = { phrase = phrases.hung, evidence = nodes.hung, topic = "silence" },
+  ["keeps refusing"] = { headline = "doubt" },
   ["hung"] = { phrase = phrases.hung, evidence = nodes.hung, topic = "silence" },
   ["ignored"] = { headline = "weak stall" },
   ["mostly fails"] = { phrase = phrases.mostly_fails, evidence = nodes.mostly_fails,

@@ -77,13 +77,14 @@ local OF_INCIDENTS = {
 }
 
 -- Returns the function that proves what sim.checkers.linearizable overlooks, if a user's workload
--- returns that checker's result. Any other operation, such as a delete, could explain a null.
+-- returns that checker's result. Any other change, such as a delete, could explain a null.
 ---@param run sim.Run
 ---@param result table
 ---@return function?
 local function register_defects(run, result)
   local function is_unknown(op)
-    return op.f ~= "write" and op.f ~= "cas" and op.f ~= "read"
+    local is_read = (workloads.get(run.workload).operations[op.f] or {}).is_read
+    return op.f ~= "write" and op.f ~= "cas" and op.f ~= "read" and not is_read
   end
   return result["contradiction-count"] and not lists.find(run.history, is_unknown)
     and workloads.get("lin-kv").defects or nil

@@ -149,7 +149,7 @@ return function(run, report)
     first_us = math.min(first_us, of.last_us or of.first.invoke_us)
   end
   if silences[1] then
-    report("hung", { node = silences[1].node, time = first_us * 1000,
+    report(silence.is_deadlock(run) and "deadlock" or "hung", { node = silences[1].node, time = first_us * 1000,
       evidence = { silences = silences } })
   end
   local incident = incidents.first(run, "ignored node")

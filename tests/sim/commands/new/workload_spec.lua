@@ -74,6 +74,39 @@ describe("a generated workload", function()
     assert.equal("stuck", verdict(run .. words).kind)
   end)
 
+  it("takes a refusal with the script's own code for an answer", function()
+    local words = generate("full", [[local count = 0
+      node.on("register", { name = "string" }, function()
+        count = count + 1
+        return count > 3 and { type = "error", code = 1001, text = "full" } or { type = "ok" }
+      end)]])
+    assert.equal("VALID", verdict("test --no-report --time-limit 9 --recovery 5 " .. words).mark)
+  end)
+
+  it("does not run out of new names", function()
+    local words = generate("names", [[local has = {}
+      node.on("register", { name = "string" }, function(msg)
+        if has[msg.body.name] then return { type = "error", code = 21, text = "taken" } end
+        has[msg.body.name] = true
+        return { type = "register_ok" }
+      end)]])
+    local ran = sim("test --json --no-report --node-count 1 --rate 20 --time-limit 5 " .. words)
+    assert.is_true(json.decode(ran.out).stats["ok-count"] > 10)
+  end)
+
+  it("refuses a built-in checker, which would misread its results", function()
+    local words, text = generate("reads", 'node.on("read", function() return { type = "ok" } end)')
+    sh:write("reads_workload.lua", (text:gsub("return workload",
+      'workload.check = require("sim.checkers.linearizable").check %0')))
+    assert.matches("a built%-in checker cannot read", sim("test " .. words).err)
+  end)
+
+  it("is named as a possible cause of a failure", function()
+    local words = generate("peers", 'node.on("sync", function() end)')
+    assert.matches("peers_workload.lua sends random requests",
+      sim("explore --seeds 1 " .. words).out)
+  end)
+
   it("sends a value of each type, and leaves out the library's own messages", function()
     local words, text = generate("types", [[
       require("hearsay.crdt.gossip").start(require("hearsay.crdt.g_counter").new())

@@ -2,6 +2,7 @@
 -- The headline and the first rows of a failure name its cause.
 
 local bench = dofile("tests/helpers/bench.lua")
+local headlines = require "sim.show.account.headline"
 local shell = dofile("tests/helpers/shell.lua")
 local verdicts = require "sim.show.verdict"
 
@@ -115,8 +116,8 @@ describe("the cause of a failure is", function()
         node.sleep(node.id == "n1" and 1000 or 0)
         return { type = "echo_ok", echo = msg.body.echo }
       end)]], "-w echo --node-count 2 --time-limit 15")
-    assert.equal("INVALID", run.decision.mark)
-    assert.equal("n1 never answered", verdicts.of(run).headline)
+    assert.equal("DOUBT", run.decision.mark)
+    assert.equal("n1 never answered", headlines.reservation(run, run.decision))
     assert.not_matches("Stopped", rows_of(run))
   end)
 
@@ -134,7 +135,8 @@ describe("the cause of a failure is", function()
         node.sleep(node.id == "n1" and count > 3 and 1000 or 0)
         return { type = "echo_ok", echo = msg.body.echo }
       end)]], "-w echo --node-count 2 --time-limit 15")
-    assert.matches("^in a storm of messages, n1 stopped answering at", verdicts.of(run).headline)
+    assert.matches("^in a storm of messages, n1 stopped answering at",
+      headlines.reservation(run, run.decision))
   end)
 
   it("the loss of messages, and no outage, if values come late under --loss", function()

@@ -51,6 +51,17 @@ local OWN_MAP = [[local values = {}
 local PUT_OWN = "values[key] = math.max(values[key] or 0, value)"
 
 describe("shared objects", function()
+  it("agree if their states do, although each node has its own view as the value", function()
+    local map = OWN_MAP:format("value > values[key]", 1)
+    assert_passes_silently(node_with(map .. " function object.value() return { node.id } end",
+      PUT_OWN))
+  end)
+
+  it("agree although each state names its sender", function()
+    assert_passes_silently(node_with([[share({ merge = function() return false end,
+      state = function() return { from = node.id, values = { a = 1 } } end })]], ""))
+  end)
+
   it("fail a run if their merge keeps the first value, also when it is checked again", function()
     local words = node_with(OWN_MAP:format("false", 1), PUT_OWN)
     local mark, verdict, warnings = test(words)
@@ -146,6 +157,18 @@ describe("an object that is only stored", function()
       node.on("copy", function(msg) flags:merge(msg.body.state) end)
       node.every(2, function()
         for _, id in ipairs(node.peers) do
+          node.send(id, { type = "copy", state = flags:state() })
+        end
+      end)]], PUT) .. "--converge")
+  end)
+
+  it("passes --converge if the script's gossip needs many rounds", function()
+    assert_passes_silently(node_with(FLAGS .. [[
+      local round = 0
+      node.on("copy", function(msg) flags:merge(msg.body.state) end)
+      node.every(20, function()
+        round = round + 1
+        for _, id in ipairs(round > 10 and node.peers or {}) do
           node.send(id, { type = "copy", state = flags:state() })
         end
       end)]], PUT) .. "--converge")

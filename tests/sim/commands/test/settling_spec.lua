@@ -393,6 +393,13 @@ describe("a run of a user's workload with final reads", function()
     assert.equal("VALID", test(shy("node.now() - began > 100") .. workload(""))[KEY].mark)
   end)
 
+  it("passes if a read repairs a cache, and so does a slow timer", function()
+    local script = "local has_fired " .. SHY:format("(reads > 1 or has_fired)")
+      .. " node.every(60, function() has_fired = true end)"
+    local words = sh:write("slow.lua", script) .. " --node-count 1 --concurrency 1"
+    assert.equal("VALID", test(words .. workload(""))[KEY].mark)
+  end)
+
   it("fails if the first read repairs a cache, also in a search and when checked again", function()
     for _, change in ipairs({ "", UNDECLARED }) do
       local words = shy("reads > 1") .. workload(change)
