@@ -2,7 +2,7 @@
  * cannot require it (modules.c). Besides the functions below, it has these fields:
  *
  *   report_error   for xpcall: reports an error as one that nobody has caught. A second argument
- *                  says that the error's stack is gone, so there is no traceback to log
+ *                  of true leaves out the traceback
  *   is_live        whether `hearsay live node` runs this node, so that its clients are real
  *   max_line       the value of --max-line
  *   max_tasks      the value of --max-tasks

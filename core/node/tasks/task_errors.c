@@ -180,7 +180,7 @@ static void log_traceback(lua_State *L, const char *error, const char *traceback
 
 int task_handle_error(lua_State *L)
 {
-  const bool has_unwound = lua_toboolean(L, 2);
+  const bool omits_traceback = lua_toboolean(L, 2);
   lua_settop(L, 1);
   watchdog_note_error();
   if (task_is_answer(L, 1)) {
@@ -192,7 +192,7 @@ int task_handle_error(lua_State *L)
   const char *text = state_error_text(L, LUA_ERRRUN);
   monitor_error(node_of(L), has_contents ? withheld : text);
   OBSERVER_NOTE(node_of(L), NODE_TASK_RAISES, .text = text);
-  if (has_unwound) {
+  if (omits_traceback) {
     node_log(node_of(L), slice_of(text));
   } else {
     luaL_traceback(L, L, text, 1); // text traceback

@@ -56,7 +56,8 @@ local function map_items(map)
       local expires = lists.find(store:collect({}, key, kind), function(cell)
         return cell.expires_at
       end)
-      table.insert(items, expires and { key } or { key, (json.decode(store:text_of(key))) })
+      local text = not expires and store:text_of(key)
+      table.insert(items, text and { key, (json.decode(text)) } or { key })
     end
   end
   return items

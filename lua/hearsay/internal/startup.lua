@@ -106,12 +106,13 @@ local guard = setmetatable({}, { __close = function(_, err)
 end })
 
 -- The host takes a raised error of hearsay.errors for a reply, and not for a fault of the script.
--- But on_init has nobody to reply to, and its error puts the node out of service.
+-- But on_init has nobody to reply to, and its error puts the node out of service. The traceback has
+-- only our own frames by now, but the simulator recognises a script error by it.
 local Answers = { __close = function(self, err)
   if type(err) == "table" and math.type(err.code) == "integer" then
     local place = require("hearsay.internal.misuse").place_of(self.fn)
     host.report_error(("%son_init failed: %s"):format(place and place .. ": " or "",
-      first_line(err)), true)
+      first_line(err)), host.is_live)
   end
 end }
 

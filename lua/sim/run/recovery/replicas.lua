@@ -221,11 +221,13 @@ local function report(run, difference)
   for _, id in ipairs(run.opts.nodes) do
     by_node[id] = (ask(run.world, id, "items") or {})[difference.place]
     if not by_node[id] then
-      return warn(run, id .. " could not show its objects")
+      warn(run, id .. " could not show its objects")
+      return
     end
   end
   if not is_connected(run.opts.nodes, by_node) then
-    return warn(run, "the nodes' neighbours do not connect them all")
+    warn(run, "the nodes' neighbours do not connect them all")
+    return
   end
   local ids, name = sample_of(run), format.clean(difference.name)
   local result = convergence.check(contents_of(ids, by_node), by_node[ids[1]].noun)

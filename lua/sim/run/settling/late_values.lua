@@ -30,7 +30,7 @@ local timing = require "sim.record.timing"
 --- The result of the wait for missing values.
 ---@class sim.Lateness
 ---@field wait sim.LongerWait
----@field arrival sim.Arrival? set if later reads have lacked nothing
+---@field arrival sim.LateArrival? set if later reads have lacked nothing
 
 local late_values = {}
 
@@ -90,7 +90,7 @@ local function wait(run, checked, lacking)
   local lacks_in_history = run.before_final_count
     and lists.find(lacking, function(found) return found.code ~= "diverged" end)
   local seconds, missed_seconds = settling.seconds(run), nil
-  local arrival ---@type sim.Arrival?
+  local arrival ---@type sim.LateArrival?
   ---@return sim.Look
   local function look()
     missed_seconds, seconds = seconds, settling.seconds(run)

@@ -12,7 +12,7 @@ local ending = require "sim.diagnosis.ending"
 local timers = require "sim.run.recovery.timers"
 
 --- When the repeated reads of a run first lacked nothing.
----@class sim.Arrival
+---@class sim.LateArrival
 ---@field seconds number the time since the load ended
 ---@field missed_seconds integer? the time of the last reads before that
 ---@field work integer the work of the run until then, in the units of `world:work`
@@ -51,7 +51,7 @@ end
 --- Returns the run with a longer --quiet-time that proves that values were only late. Otherwise it
 --- returns nil and the fact that they were lost, or the `gap` that leaves the question open.
 ---@param run sim.Run a run in virtual time
----@param arrival sim.Arrival
+---@param arrival sim.LateArrival
 ---@param has_values fun(other: sim.Run): boolean whether the reads of a repeat lack nothing
 ---@return sim.Run?
 ---@return sim.LongerWait?
