@@ -8,6 +8,7 @@ local examples = require "sim.new.examples"
 local failure = require "sim.base.failure"
 local foreign = require "sim.new.foreign"
 local kinds = require "sim.base.kinds"
+local listing = require "sim.new.listing"
 local lists = require "sim.base.lists"
 local nats = require "sim.new.nats"
 local policies = require "hearsay.gossip.policies"
@@ -71,16 +72,15 @@ local new = {
   summary = "write a starter script for a challenge, or our solution",
   usage = { "CHALLENGE [--solution] [FILE.lua]", "CHALLENGE --lang LANGUAGE [PATH]",
     "VARIANT [FILE.lua]", "policy [NAME] [FILE.lua]", "SERVER [FILE.lua]", "EXAMPLE [PATH]",
-    "workload SCRIPT [FILE.lua]", "nats [ADDRESS]" },
+    "workload SCRIPT [FILE.lua]", "nats [ADDRESS]", "variants" },
   about = {
     "Writes a script for a Gossip Glomers challenge, with the task, the messages and the next "
-      .. "command in its header. A variant is another way to solve a challenge. For a server, such "
-      .. "as etcd, it writes a Lua file that tells Hearsay how to start that server and send it "
-      .. "requests. With the word policy, it writes a gossip policy and a node that runs it; add "
-      .. "NAME to copy a built-in policy. With the word nats, it writes the configuration of a "
-      .. "NATS server for real machines. Without arguments it lists everything that it can write.",
-    "With the word workload, it writes a workload for your own script, from the handlers and the "
-      .. "fields that the script declares.",
+      .. "command in its header. Without arguments it lists the challenges, examples and servers. "
+      .. "The word variants lists other ways to solve the challenges, and the built-in policies.",
+    "With the word policy, it writes a gossip policy and a node that runs it, or copies the "
+      .. "built-in policy NAME. With workload, it writes a workload from the handlers and fields "
+      .. "that your script declares. With nats, it writes the configuration of a NATS server. For "
+      .. "a server such as etcd, it writes a file that says how to start and call that server.",
     "It never overwrites a file. If the script's folder has no .luarc.json, the command adds that "
       .. "file and the types "
       .. "in " .. TYPES .. ", for completion in editors with the Lua language server. It also adds "
@@ -133,33 +133,11 @@ local function find_variant(word)
     or lists.filter(names, function(name) return name:sub(-#wanted - 1) == "_" .. wanted end)
   local parts = lists.filter(task_names, function(name) return name:match("^%d+") == word end)
   local choices = found[1] and found or parts
-  failure.need(choices[1], ("there is no challenge or variant %q; %s new lists them")
-    :format(word, program.sim), BAD_OPTIONS)
+  failure.need(choices[1], ("there is no challenge or variant %q; see %s new, and %s new variants")
+    :format(word, program.sim, program.sim), BAD_OPTIONS)
   failure.need(#found == 1,
     ("%s is ambiguous; it can be %s"):format(word, table.concat(choices, ", ")), BAD_OPTIONS)
   return found[1], paths[found[1]]
-end
-
-local function list()
-  io.stdout:write("Challenges:\n")
-  for _, task in ipairs(tasks) do
-    io.stdout:write(("  %-17s%s\n"):format(task.name, task.title))
-  end
-  io.stdout:write("\nVariants:\n")
-  for _, name in ipairs((scripts_in("challenges/variants"))) do
-    io.stdout:write("  ", name, "\n")
-  end
-  io.stdout:write("\nGossip policies:\n  policy\n  policy ",
-    table.concat(policies.names, "\n  policy "), "\n")
-  io.stdout:write("\nA workload for your own script:\n  workload SCRIPT\n")
-  io.stdout:write("\nReal servers:\n  ", table.concat((scripts_in(SERVERS)), "\n  "), "\n")
-  io.stdout:write("\nThe configuration of a NATS server for real machines:\n  nats\n")
-  io.stdout:write("\nExamples from the manual:\n")
-  for _, example in ipairs(examples.all) do
-    io.stdout:write("  ", example.name, "\n")
-  end
-  io.stdout:write("\nTo write one: ", program.sim, " new 3b\n")
-  return 0
 end
 
 --- Writes a new file. Raises a failure if the file already exists.
@@ -407,9 +385,14 @@ end
 
 function new.main(opts)
   if not opts.operand then
-    return list()
+    io.stdout:write(listing.starters(tasks, (scripts_in(SERVERS))))
+    return 0
   elseif opts.lang ~= "lua" then
     return write_foreign(opts)
+  elseif opts.operand == "variants" then
+    failure.need(not opts.args[1], ("unexpected word %q"):format(opts.args[1]), BAD_OPTIONS)
+    io.stdout:write(listing.variants((scripts_in("challenges/variants"))))
+    return 0
   elseif opts.operand == "policy" then
     return write_policy(opts.args)
   elseif opts.operand == "workload" then

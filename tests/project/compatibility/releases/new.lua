@@ -1,6 +1,8 @@
 -- Each file that the release's `hearsay new` writes gets the same verdict today.
 
+local lists = require "sim.base.lists"
 local shell = dofile("tests/helpers/shell.lua")
+local starters = dofile("tests/helpers/starters.lua")
 
 local LOAD = " --time-limit 2 --no-report"
 local LANGUAGES = { go = "", rust = "", python = ".py", js = ".js" } -- with the suffix of a path
@@ -15,12 +17,10 @@ local EXAMPLES = {
 }
 local SOURCE_FOLDERS = { ["go-bug"] = "go-bug -w broadcast" }
 
--- The entries of a section of the list that `new` prints.
+-- The entries of a section of the lists that `new` prints.
 local function listed(list, heading)
-  local entries = {}
-  for _, line in ipairs(shell.lines(assert(list:match(heading .. ":\n(.-\n)\n"), heading))) do
-    table.insert(entries, line:match("^  (policy %S+)") or line:match("^  (%S+)"))
-  end
+  local entries = starters.under(list, heading)
+  assert(entries[1], heading)
   return entries
 end
 
@@ -65,7 +65,11 @@ end
 -- need a server or a compiler (`tools`), and for the files that need not run (`unchanged`).
 local function write_all(release)
   local list, runs = release:output("old", "./sim new"), { lua = {}, tools = {}, unchanged = {} }
-  for _, name in ipairs(listed(list, "Challenges")) do
+  if not list:find("\nVariants:") then
+    list = list .. "\n" .. release:output("old", "./sim new variants")
+  end
+  local tasks = lists.append(listed(list, "Challenges"), starters.under(list, "Other workloads"))
+  for _, name in ipairs(tasks) do
     write_challenge(release, name, runs)
   end
   for _, name in ipairs(listed(list, "Variants")) do
@@ -77,7 +81,7 @@ local function write_all(release)
   for _, name in ipairs(listed(list, "Real servers")) do
     table.insert(runs.tools, write(release, name))
   end
-  for _, name in ipairs(listed(list, "Examples from the manual")) do
+  for _, name in ipairs(listed(list, "Examples[%l ]*")) do
     write_example(release, name, runs)
   end
   return runs

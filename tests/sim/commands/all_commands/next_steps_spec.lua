@@ -3,6 +3,7 @@
 
 local next_steps = dofile("tests/helpers/next_steps.lua")
 local shell = dofile("tests/helpers/shell.lua")
+local starters = dofile("tests/helpers/starters.lua")
 
 local BROKEN = "tests/sim/broken/broadcast_fire_and_forget.lua"
 
@@ -36,11 +37,11 @@ describe("the next steps", function()
     end)
   end
 
-  local listed = shell.output("./sim new"):gsub("Real servers:.-\n\n", "")
-    :gsub("The configuration of a NATS server.-\n\n", "") -- tests/live/access_spec.lua starts it
-  for _, line in ipairs(shell.lines(listed)) do
-    local name = line:match("^  (policy %S+)") or line:match("^  (%S+)")
-    if name then
+  -- Other specs start the real servers and NATS, and give `new workload` a script.
+  local listed = shell.output("./sim new; ./sim new variants")
+  for _, heading in ipairs({ "Challenges", "Other workloads", "Examples", "Variants",
+    "Gossip policies" }) do
+    for _, name in ipairs(starters.under(listed, heading)) do
       it("of new " .. name .. " run #full", function()
         assert.matches("\nhearsay %l+ ", next_steps.follow("hearsay new " .. name, 2))
       end)

@@ -5,6 +5,7 @@ local challenges = require "sim.options.challenges"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local shell = dofile("tests/helpers/shell.lua")
+local starters = dofile("tests/helpers/starters.lua")
 
 local TOP = shell.quote(shell.output("pwd"):match("[^\n]+"))
 
@@ -100,9 +101,27 @@ describe("./sim new", function()
     assert.matches("init_ok", ran.out)
   end)
 
+  it("lists the challenges and the starters on one screen, and the variants on request", function()
+    local hearsay = shell.quote(dofile("tests/project/docs/reader.lua").executable())
+    for _, list in ipairs({ sim("new").out, sh:run(hearsay .. " new").out }) do
+      assert(select(2, list:gsub("\n", "")) < 24, list) -- the prompt needs a line too
+      for _, line in ipairs(shell.lines(list)) do
+        assert(#line <= 80, line)
+      end
+      assert.equal(#challenges.tasks, #starters.under(list, "Challenges"))
+      assert.same({ "g-set", "pn-counter", "txn-list-append", "lin-kv", "membership" },
+        starters.under(list, "Other workloads"))
+      assert.equal(#require("sim.new.examples").all, #starters.under(list, "Examples"))
+      assert(lists.contains(starters.under(list, "Real servers"), "etcd"))
+      assert.matches(" new variants ", list)
+      assert.not_matches("plumtree", list)
+    end
+    assert(lists.contains(starters.under(sim("new variants").out, "Gossip policies"), "policy hub"))
+  end)
+
   it("writes each variant that it lists, and prints a command that runs it", function()
     local count = 0
-    for name in sim("new").out:match("Variants(.-)\n\n"):gmatch("\n  (%S+)") do
+    for _, name in ipairs(starters.under(sim("new variants").out, "Variants")) do
       local command = assert(sim("new " .. name).out:match("\n  %./sim ([^\n]*)"), name)
       assert.equal("", sim(command .. " --time-limit 0.1 --node-count 2 --no-report").err, name)
       count = count + 1

@@ -4,9 +4,10 @@
 
 local next_steps = dofile("tests/helpers/next_steps.lua")
 local shell = dofile("tests/helpers/shell.lua")
+local starters = dofile("tests/helpers/starters.lua")
 
 describe("the next steps", function()
-  for name in shell.output("./sim new"):match("Real servers:(.-\n)\n"):gmatch("%S+") do
+  for _, name in ipairs(starters.under(shell.output("./sim new"), "Real servers")) do
     it("of new " .. name .. " run", function()
       assert.matches("\nhearsay explore ", next_steps.follow("hearsay new " .. name, 2))
     end)
