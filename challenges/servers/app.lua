@@ -1,4 +1,4 @@
--- Two copies of app.py and their Redis, as a counter. The guide: hearsay help application
+-- Two copies of app.py and their Redis, as a counter. The guide: hearsay help servers
 local server = require "sim.server"
 
 -- After an error an add may still have happened, which is what "crash" says.

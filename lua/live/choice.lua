@@ -181,7 +181,8 @@ function Choice:no_free_id(vacant, formed_size)
   elseif formed_size > #self.ids then
     return { text = ("the cluster %s has %d nodes, and %s has no folder of the first %d. Give "
       .. "--nodes %d. With --id this node would start empty; if most machines are lost, see "
-      .. "hearsay help live"):format(name, formed_size, self.root.path, #self.ids, formed_size) }
+      .. "hearsay help clusters"):format(name, formed_size, self.root.path, #self.ids,
+        formed_size) }
   end
   return { text = ("the cluster %s has run before, and there is no folder of it in %s. "
     .. "Start in the directory that has it; or, to replace a machine and its data, give --id "

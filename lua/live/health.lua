@@ -152,7 +152,7 @@ local function graph_problem(nodes)
   end)
   local remedy = outdated[1]
     and ("Restart %s, since the regions have changed"):format(table.concat(outdated, " "))
-    or "Give all the same topology; see hearsay help graphs#all-nodes-must-build-the-same-graph"
+    or "Give all the same topology; see hearsay help gossip#all-nodes-must-build-the-same-graph"
   return graphs and ("the nodes have built different graphs: %s. %s"):format(graphs, remedy)
 end
 

@@ -6,7 +6,8 @@ local program = require "cli.program"
 
 commands.program = program.live
 commands.folder = "live."
-commands.purpose = "Runs any Maelstrom node on real machines. NATS carries the messages."
+commands.purpose = "Runs a Maelstrom node on real machines. NATS carries the messages.\n"
+  .. "A program in another language gets the topology message only with --topology."
 commands.names = { "node", "ask", "status", "reset", "services", "bridge" }
 commands.topics, commands.common, commands.ways, commands.other_programs = nil, nil, nil, nil
 commands.first = { "node", "ask", "status" }

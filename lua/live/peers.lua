@@ -125,7 +125,7 @@ function Peers:compare_graph(src, graph)
     return
   elseif graph ~= self.graph then
     self.log:say(("warning: %s has built the graph %s, and this node %s. See hearsay help "
-      .. "graphs#regions-on-real-nodes"):format(src, graph:sub(1, 200), self.graph))
+      .. "gossip#regions-on-real-nodes"):format(src, graph:sub(1, 200), self.graph))
   end
   self.graphs[src] = graph
 end

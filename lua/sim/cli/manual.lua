@@ -6,6 +6,7 @@ local lists = require "sim.base.lists"
 
 ---@class sim.Page
 ---@field topic string
+---@field synonym string? a second word that selects the page
 ---@field title string
 ---@field path string the page's path from the root of the repository
 ---@field about string
@@ -47,17 +48,27 @@ function manual.pages()
   local pages, part = {}, ""
   for line in assert(assets.read(manual.INDEX)):gmatch("[^\n]+") do
     part = line:match("^## (.*)") or part
-    local title, link, topic, about = line:match("^| %[(.-)%]%((.-)%) | `(%S+)` | (.*) |$")
-    if topic then
-      pages[#pages + 1] = { topic = topic, title = title, about = about, part = part,
-        path = manual.resolve(manual.INDEX, link) }
+    local title, link, names, about = line:match("^| %[(.-)%]%((.-)%) | (`[^|]*`) | (.*) |$")
+    if names then
+      local topic, synonym = table.unpack(lists.matches(names, "`(.-)`"))
+      pages[#pages + 1] = { topic = topic, synonym = synonym, title = title, about = about,
+        part = part, path = manual.resolve(manual.INDEX, link) }
     end
   end
   return pages
 end
 
+--- Replaces the synonym of a page by its topic, also in an address such as `lua#profiling`.
+---@param address string
+---@return string
+function manual.usual_name(address)
+  local name, anchor = address:match("^([^#]*)(.*)$")
+  local page = lists.find(manual.pages(), function(one) return one.synonym == name end)
+  return page and page.topic .. anchor or address
+end
+
 --- Returns the topics that the index gives to single sections, each with the address of its
---- section, such as `graphs#gossip-policies`.
+--- section, such as `gossip#gossip-policies`.
 ---@return {topic: string, address: string}[]
 function manual.section_topics()
   local by_path, found = {}, {}

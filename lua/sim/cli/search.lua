@@ -18,6 +18,7 @@ local stems = require "sim.cli.stems"
 ---@field section sim.Section
 ---@field heading string[] stems
 ---@field labels string[][] the stems of each label
+---@field forms string[] the words of all labels, as they are written
 ---@field page string[] the stems of the title of its page
 ---@field passages {text: string, stems: string[]}[]
 ---@field counts table<string, integer> how often each stem occurs in the passages
@@ -26,10 +27,12 @@ local stems = require "sim.cli.stems"
 local search = {}
 
 local FAULTS = "faults#all-faults"
+local CHANGELOG = "releases"
 local CONTRIBUTORS = "Working on Hearsay" -- a part of the index
 
 -- A word in the text scores less than 1, however often it occurs. These scores are added to that.
 local LABEL = 2 -- for a word of a label, if the label has no words beyond those of the query
+local FORM = 0.5 -- for a word that a label has in the same form, so that Windows is not a window
 local PAGE = 0.4 -- for a word in the title of the page
 local PHRASE = 0.6 -- for each word, if the section has them all in a row
 local SATURATION, LENGTH_EFFECT = 1.2, 0.5 -- k1 and b of BM25
@@ -38,6 +41,7 @@ local USUAL_LENGTH = 120 -- stems in a section
 -- Factors for pages that few readers of `help` look for.
 local FOR_DETAILS = 0.8 -- the API reference, and other pages beside the code
 local FOR_CONTRIBUTORS = 0.6
+local FOR_CHANGELOG = 0.6 -- it mentions most subjects, but explains none
 
 -- Returns the labels that sections have besides their headings, by address.
 ---@return table<string, string[]>
@@ -63,10 +67,11 @@ end
 ---@param labels string[]
 ---@return sim.SearchEntry
 local function entry_of(section, labels)
-  local heading = stems.of((section.title:gsub("%b()", ""))) -- without a function's arguments
+  local title = section.title:gsub("%b()", "") -- without a function's arguments
+  local heading = stems.of(title)
   local entry = { section = section, heading = heading, page = stems.of(section.page.title),
     labels = lists.append({ heading }, lists.map(labels, stems.of)), passages = {}, counts = {},
-    length = 0 }
+    forms = stems.words(title .. " " .. table.concat(labels, " ")), length = 0 }
   for i, text in ipairs(sections.passages(section)) do
     entry.passages[i] = { text = text, stems = stems.of(text) }
     for _, stem in ipairs(entry.passages[i].stems) do
@@ -112,6 +117,7 @@ end
 ---@return number
 local function page_factor(page)
   return page.part == CONTRIBUTORS and FOR_CONTRIBUTORS
+    or page.topic == CHANGELOG and FOR_CHANGELOG
     or not page.path:find("^lua/docs/") and FOR_DETAILS or 1
 end
 
@@ -130,13 +136,15 @@ end
 ---@param entry sim.SearchEntry
 ---@param query string[]
 ---@param weights number[]
+---@param typed string[] the words of the query, as the reader wrote them
 ---@return number
-local function score_of(entry, query, weights)
+local function score_of(entry, query, weights, typed)
   local is_phrase = #query > 1 and has_phrase(entry, query)
   local sum, matched, is_found = 0, 0, false
   for i, word in ipairs(query) do
     local own = word_score(entry, word, query)
     local score = own + (lists.contains(entry.page, word) and PAGE or 0)
+      + (lists.contains(entry.forms, typed[i]) and FORM or 0)
     sum = sum + weights[i] * (score + (is_phrase and PHRASE or 0))
     matched = matched + (score > 0 and 1 or 0)
     is_found = is_found or own > 0
@@ -173,8 +181,9 @@ function search.words(words)
     return entry_of(section, labels[section.address] or {})
   end)
   local weights, is_compound = weights_of(entries, query), #query > 1 and not words:find("%s")
+  local typed = stems.words(words)
   for place, entry in ipairs(entries) do
-    local score = score_of(entry, query, weights)
+    local score = score_of(entry, query, weights, typed)
     if score > 0 and (not is_compound or has_phrase(entry, query)) then
       table.insert(found, { section = entry.section, score = score, place = place,
         passage = best_passage(entry, query, weights),

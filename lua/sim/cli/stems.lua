@@ -22,16 +22,27 @@ end
 
 local known = {} ---@type table<string, string> the stems so far, since most words recur
 
---- Returns the stems of a text's words, in their order, without words such as "the".
+--- Returns the words of a text in lower case, in their order, without words such as "the".
 ---@param text string
 ---@return string[]
-function stems.of(text)
+function stems.words(text)
   local found = {}
   for word in text:lower():gsub("'s%f[%W]", ""):gmatch("[%w\128-\255]+") do
     if not FILLERS[word] then
-      known[word] = known[word] or stem(word)
-      table.insert(found, known[word])
+      table.insert(found, word)
     end
+  end
+  return found
+end
+
+--- Returns the stem of each word that `stems.words` finds.
+---@param text string
+---@return string[]
+function stems.of(text)
+  local found = stems.words(text)
+  for i, word in ipairs(found) do
+    known[word] = known[word] or stem(word)
+    found[i] = known[word]
   end
   return found
 end

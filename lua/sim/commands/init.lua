@@ -60,9 +60,9 @@ commands.names = {
 
 --- The topic of the manual that explains each command.
 commands.topics = {
-  test = "results", new = "challenges", challenge = "challenges", watch = "graphs",
+  test = "results", new = "challenges", challenge = "challenges", watch = "gossip",
   explore = "exploring", shrink = "exploring", replay = "exploring", compare = "experiments",
-  topology = "graphs", check = "results", report = "results", serve = "results",
+  topology = "gossip", check = "results", report = "results", serve = "results",
   completion = "install", console = "testing",
 }
 

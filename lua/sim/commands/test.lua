@@ -48,7 +48,7 @@ local test = {
       .. "run. So does source code in Go, Rust or C, which is built first. Other programs run as "
       .. "processes, in real time.",
     "It takes Maelstrom's options. Without -w it infers the workload from the program; "
-      .. program.sim .. " help switching lists the other differences.",
+      .. program.sim .. " help maelstrom lists the other differences.",
     "The result fits on one screen. --verbose adds the details, and programs read --json.",
     "Each run saves its files in store/WORKLOAD/TIME; " .. program.sim
       .. " help format describes them.",

@@ -9,7 +9,7 @@ local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local topology = require "hearsay.topology"
 
-local BY_DESIGN = " If they should differ, see `hearsay help graphs`."
+local BY_DESIGN = " If they should differ, see `hearsay help gossip`."
 
 ---@param title string the name by which the incident's text refers to the graph
 ---@param found sim.graph.Disagreement

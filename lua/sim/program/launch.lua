@@ -118,7 +118,7 @@ function launch.command(path)
       kinds.quote(path:sub(1, -4) .. "lua"))
   elseif describes_services(path) then
     refuse("FILE describes services, and Hearsay starts those from a server file. `%s new app` "
-      .. "writes an example. The guide: %s help application", path, ours.sim, ours.sim)
+      .. "writes an example. The guide: %s help servers", path, ours.sim, ours.sim)
   elseif not is_executable and line:find("\0") then
     refuse("FILE is not executable; type chmod +x %s", path, quoted)
   elseif not is_executable then

@@ -46,7 +46,7 @@
 ---    function(ids, random)     returns such a table; topology.tree and its relatives work too
 ---    "given"                   the graph of Maelstrom's topology message
 ---
----The script still answers that message. `hearsay help graphs` has the details. Only a star
+---The script still answers that message. `hearsay help gossip` has the details. Only a star
 ---has a hub, whatever its name or its centre is. On any other graph the policy hub becomes batch,
 ---and divides its window by the hops across the graph. So a value still waits about one window at
 ---most, on its whole way.

@@ -84,7 +84,7 @@
 ---**Faults.** The group survives lost, duplicated and reordered messages, pauses, wrong clocks and
 ---partitions. If a majority of the nodes can reach each other, they resume within about two
 ---election timeouts. With `durable`, the group also survives crashes of any number of nodes, and
----the loss of less than half of the disks: see `hearsay help live`. A node that restarts
+---the loss of less than half of the disks: see `hearsay help clusters`. A node that restarts
 ---without its log, or with a copy of one, hears from all other nodes before it votes again.
 ---
 ---**Overload.** A node at once refuses a request that could not finish within `deadline`. If disk

@@ -272,7 +272,8 @@ local function note_difference(self, groups)
   if text ~= self.difference then
     self.difference = text
     node.log("hearsay: warning raft: after entry %d, %s. If this lasts, no majority can settle it, "
-      .. "or `save` depends on the order of `pairs`: see hearsay help live", self.name.index, text)
+      .. "or `save` depends on the order of `pairs`: see hearsay help clusters",
+      self.name.index, text)
   end
 end
 

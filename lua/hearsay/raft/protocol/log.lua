@@ -159,7 +159,7 @@ local function open_journal()
   local journal, why, damage = journals.open(FILE, { gate = false })
   if damage then
     why = damage .. ". Do not restore or salvage it, since that can lose acknowledged changes. "
-      .. "Move it away, and the node rejoins if a majority has its data: see hearsay help live"
+      .. "Move it away, and the node rejoins if a majority has its data: see hearsay help clusters"
   end
   return journal or error(why, 0)
 end

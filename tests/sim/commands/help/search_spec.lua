@@ -19,10 +19,17 @@ describe("the search of the manual", function()
     { "kill a node", "faults#kill-a-node" },
     { "stable latency", "experiments#delivery-latency" },
     { "C tests", "tests" },
-    { "C module", "lua#c-modules" },
+    { "C module", "nodes#c-modules" },
     { "add a C function", "core#add-a-c-function" },
-    { "persist data", "lua#persist-data-on-disk" },
+    { "persist data", "nodes#persist-data-on-disk" },
     { "bytes", "experiments#bytes" },
+    { "getting started", "install#getting-started" },
+    { "add a node", "operations#add-or-remove-a-node" },
+    { "print", "nodes#print" },
+    { "examples", "nodes#examples" },
+    { "require", "nodes#require-other-libraries" },
+    { "save to disk", "nodes#persist-data-on-disk" },
+    { "exit code", "results#exit-status" },
   }) do
     it(("leads from %q to %s"):format(case[1], case[2]), function()
       assert.equal(case[2], addresses(case[1])[1])
@@ -32,6 +39,11 @@ describe("the search of the manual", function()
   it("matches words in any order, and despite a word that the manual lacks", function()
     assert.equal("operations#replace-a-machine", addresses("machine replacing")[1])
     assert.equal("operations#replace-a-machine", addresses("replace a purple machine")[1])
+  end)
+
+  it("prefers the label that has a word in the form in which it was typed", function()
+    assert.equal("install#windows", addresses("windows")[1])
+    assert.equal("gossip#gossip-policies", addresses("window")[1])
   end)
 
   it("matches a compound word only as a whole", function()

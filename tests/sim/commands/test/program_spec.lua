@@ -124,7 +124,7 @@ describe("--bin", function()
   it("points to the guide for a file that describes services", function()
     for _, name in ipairs({ "Procfile", "docker-compose.yml", "compose.test.yaml" }) do
       write(name, "web: node app.js\n")
-      refuses(name, "help application")
+      refuses(name, "help servers")
     end
   end)
 
