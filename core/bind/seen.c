@@ -429,7 +429,7 @@ static void sample(const struct collection *self, collection_visitor *visit, voi
     visit(ctx, (struct collection_item){.number = i + 1, .text = seen_value(s->seen, i)});
 }
 
-/*** A new set. An empty one takes 2.5 KB.
+/*** A new set. An empty one takes 0.5 KB.
  * @tparam[opt] table|seen array its first values
  * @treturn seen */
 static int new_set(lua_State *L)

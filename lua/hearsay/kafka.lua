@@ -1,11 +1,11 @@
 --- The requests of a kafka-like log. This module checks them; the script answers them.
 --
---     local logs, committed = log.new(), {}
+--     local logs = synced_log.new { name = "kafka" }
 --     kafka.serve {
 --       send = function(key, message) return logs:append(key, message) end,
 --       poll = function(key, from) return logs:read(key, from, 100) end,
---       commit = function(key, offset) committed[key] = offset end,
---       committed = function(key) return committed[key] end,
+--       commit = function(key, offset) logs:commit(key, offset) end,
+--       committed = function(key) return logs:committed(key) end,
 --     }
 --
 -- The requests, with any number of keys in all but the first:

@@ -3,8 +3,8 @@
 --     local pauses = retry.backoff { first = 0.1, cap = 1, random = node.random }
 --     while not node.rpc(dest, body, 0.5) do node.sleep(pauses:next()) end
 --
--- Use a cap. Without one the pauses grow so long during a partition that nodes stay silent long
--- after it has healed.
+-- The cap keeps the pauses short in a long partition, so that nodes talk again soon after it has
+-- healed. Pauses have jitter only if you pass `random`.
 --
 -- The caller supplies the clock, the sleep and the random numbers, so all of this also runs in a
 -- plain test.
@@ -67,8 +67,8 @@ local retry = {}
 -- @tparam[opt=0.1] number options.first first pause in seconds
 -- @tparam[opt=2] number options.factor by which each pause is longer than the one before
 -- @tparam[opt] number options.cap longest pause in seconds; default 1, or `first` if that is longer
--- @tparam[opt=0.2] number options.jitter part of a pause that is random, from 0 to 1; needs
---   `random`
+-- @tparam[opt=0.2] number options.jitter part of a pause that is random, from 0 to 1.
+--   Without `random` there is none
 -- @tparam[opt] fun():number options.random returns a number from 0 to 1, such as node.random
 -- @treturn backoff with `:next()` and `:reset()`
 -- @raise on invalid options

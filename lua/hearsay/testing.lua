@@ -210,7 +210,7 @@ end
 -- @tparam string script its source, or its path: one line that ends with .lua. Only a node whose
 --   script has a path can be restarted
 -- @tparam table options as for start; `nodes` is a list
--- @treturn[1] table the cluster, see sim.run.cluster
+-- @treturn[1] table the simulator's own cluster, which is internal. Specs use `testing.start`
 -- @treturn[2] nil
 -- @treturn[2] string why the script does not load
 function testing.load(script, options, ...)

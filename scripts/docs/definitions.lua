@@ -40,9 +40,9 @@ local function write_params(module, item, class_prefix, index, out)
   return names
 end
 
--- Merges the alternative returns into one type for each position.
+-- Merges the alternative returns into one type for each position, and returns those types.
 local function write_returns(module, item, index, out)
-  local places, counts = {}, {}
+  local places, counts, merged = {}, {}, {}
   for _, result in ipairs(item.returns) do
     local way = result.way
     counts[way] = (counts[way] or 0) + 1
@@ -58,13 +58,14 @@ local function write_returns(module, item, index, out)
         break
       end
     end
-    out[#out + 1] = annotation("return", table.concat(place.kinds, "|"), "#",
-      table.concat(place.texts, "; or "))
+    merged[at] = table.concat(place.kinds, "|")
+    out[#out + 1] = annotation("return", merged[at], "#", table.concat(place.texts, "; or "))
   end
+  return merged
 end
 
 -- An optional parameter before a required one needs an overload.
-local function write_overload(module, item, index, out)
+local function write_overload(module, item, results, index, out)
   local params, last = {}, item.params[#item.params]
   for _, param in ipairs(item.params) do
     if not param.is_optional then
@@ -72,7 +73,11 @@ local function write_overload(module, item, index, out)
     end
   end
   if last and not last.is_optional and #params < #item.params and last.name ~= "..." then
-    out[#out + 1] = ("---@overload fun(%s)"):format(table.concat(params, ", "))
+    if item.class then
+      table.insert(params, 1, ("self: %s.%s"):format(module.name, item.class))
+    end
+    out[#out + 1] = ("---@overload fun(%s)%s"):format(table.concat(params, ", "),
+      results[1] and ": " .. table.concat(results, ", ") or "")
   end
 end
 
@@ -98,8 +103,8 @@ local function write_function(module, item, owner, index, out)
     comment("Raises " .. item.raise, out)
   end
   local names = write_params(module, item, prefix, index, out)
-  write_returns(module, item, index, out)
-  write_overload(module, item, index, out)
+  local results = write_returns(module, item, index, out)
+  write_overload(module, item, results, index, out)
   out[#out + 1] = ("function %s%s%s(%s) end\n"):format(owner, item.class and ":" or ".", item.name,
     table.concat(names, ", "))
 end

@@ -39,7 +39,7 @@ local version_vector = {}
 local checked_id
 
 --- Makes a vector with all counts at 0.
----@param ... nil no arguments are allowed; pass an initial state to `merge`
+---@param ... nil
 ---@return hearsay.clock.version_vector.Vector
 function version_vector.new(...)
   expect.nothing("version_vector.new", ...)

@@ -1,8 +1,12 @@
 --- A counter that only grows. hearsay.crdt describes what all types have in common.
 --
---     local total = g_counter.new()
---     total:add(3)
---     total:value()                -- 3
+--     local visits = durable.keep("visits", g_counter.new())
+--     require("hearsay.crdt.gossip").start(visits)
+--
+--     node.on("visit", function()
+--       visits:add(1)
+--       return { type = "visit_ok", visits = visits:value() }
+--     end)
 --
 -- Each replica has a count of its own, which no other replica changes. So the greater of two counts
 -- of a replica is the later one, and nothing is counted twice. The value is the sum.
@@ -64,8 +68,8 @@ end
 GCounter["hearsay.add"] = add -- for pn_counter, which checks the arguments itself
 
 --- Counts up.
--- @param ... the delta, an integer from 0. The name of a replica may come first; see
---   hearsay.crdt
+-- @tparam[opt] string replica see hearsay.crdt; a node leaves it out
+-- @tparam integer delta from 0
 -- @treturn[1] table a state with only this replica, which is all that others need to merge
 -- @treturn[2] nil
 -- @treturn[2] err abort if the sum would not fit 64 bits. Nothing is changed

@@ -1,7 +1,7 @@
 --- Keeps a replicated data type equal on all nodes: once a window each node sends one message.
 --
---     local total = pn_counter.new()
---     gossip.start(total, { window = 1 })
+--     local total = durable.keep("total", pn_counter.new())
+--     require("hearsay.crdt.gossip").start(total, { window = 0.5 })
 --
 -- A message brings all changes that the sender knows, so it also passes on what others said. The
 -- nodes form a ring. In turn each sends to the nodes 1, 2, 4, .. places ahead, so a change reaches

@@ -1,6 +1,11 @@
 --- Conflict-free replicated data types (CRDTs): data that each node changes on its own, and that is
 -- equal everywhere once all nodes have heard of all changes.
 --
+--     local likes = durable.keep("likes", g_counter.new()) -- stores it
+--     require("hearsay.crdt.gossip").start(likes)          -- shares it
+--
+-- The types are:
+--
 --     g_set         a set to which elements are added; nothing is removed
 --     g_counter     counts up; one number for each replica
 --     pn_counter    counts up and down; two g_counters

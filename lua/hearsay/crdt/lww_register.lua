@@ -1,9 +1,13 @@
 --- A register that holds one value, where the last write wins. hearsay.crdt describes what all
 --- types have in common.
 --
---     local name = lww_register.new()
---     name:set("Ada")
---     name:value()                 -- "Ada"
+--     local name = durable.keep("name", lww_register.new())
+--     require("hearsay.crdt.gossip").start(name)
+--
+--     node.on("rename", { name = "string" }, function(msg)
+--       name:set(msg.body.name)
+--       return { type = "rename_ok", name = name:value() }
+--     end)
 --
 -- Each write gets a stamp, [time, replica], and replicas keep the value with the greatest stamp.
 -- The time comes from the node's wall clock, and always exceeds the time of the value that the
@@ -36,7 +40,7 @@ Register.__index = Register
 local lww_register = {}
 
 --- Makes a register without a value.
----@param ... nil no arguments are allowed; pass an initial state to `merge`
+---@param ... nil
 ---@return hearsay.crdt.lww_register.Register
 function lww_register.new(...)
   expect.nothing("lww_register.new", ...)
@@ -71,8 +75,9 @@ function Register:take(value, stamp)
 end
 
 --- Writes a copy of a value, which replaces every value that this replica has seen.
----@param ... any the value: any JSON value, including json.null. Before init and in plain Lua,
----  the name of the writing replica comes first
+-- @tparam[opt] string replica only before init and in plain Lua
+-- @param value any JSON value, including json.null
+---@param ... any
 function Register:set(...)
   local id, value = replica.name_and_value("lww_register.set", "a value", self, select("#", ...),
     ...)

@@ -2,7 +2,7 @@
 --- expire. hearsay.crdt describes what all types have in common.
 --
 --     local node = require "hearsay"
---     local shop = require("hearsay.crdt.map").new()
+--     local shop = require("hearsay.durable").keep("shop", require("hearsay.crdt.map").new())
 --     require("hearsay.crdt.gossip").start(shop)
 --
 --     shop:on_change(function(key, value) print(key, value) end)
@@ -16,8 +16,7 @@
 --     end)
 --
 -- Every node reads and changes its own copy without waiting. A node sees a change only together
--- with all changes that its writer had seen (causal consistency). To keep the map on disk, give it
--- to `durable.keep`, and replies wait until its changes are there. A node without a disk starts
+-- with all changes that its writer had seen (causal consistency). A node without a disk starts
 -- empty, and may show an older state than before its restart until it has caught up.
 --
 -- **Defaults.** Apply a default when you read, as with the theme above. Never write one at the
@@ -40,19 +39,8 @@
 -- it to keep it. Nodes send the time that is left, so no clocks need to agree. A copy at another
 -- node lasts longer by the delay of its message. Many expiries at once take a lot of CPU time.
 --
--- A durable node that restarts subtracts its downtime, which it measures by its wall clock. Once it
--- hears from its peers, it corrects this estimate using the median of all wall clocks:
---
---   - If it has subtracted too much, entries get the time back, up to what they had on disk.
---   - If it has subtracted too little, it subtracts the rest only if its clock went back by more
---     than a minute.
---   - With an even number of nodes there are two medians. The node uses the median that keeps
---     entries longer.
---   - Writes that the node stored before it heard from any peer are dated by its uncorrected clock.
---     If that clock was behind, they expire early by the same amount after the next restart. But if
---     the clock had stepped back by 10 s or more, the node subtracts no downtime from these writes.
---   - If the node writes 16 MiB before it hears from a peer, the correction no longer restores
---     entries that have expired.
+-- A durable node that restarts subtracts its downtime, which it measures by its wall clock and then
+-- corrects by those of its peers. With a wrong clock, entries can still expire early or late.
 --
 -- **Messages.** Each node sends its changes to every other node, so the map suits tens of nodes.
 -- Nodes also compare a hash every 5 s. If it differs, a node sends its version vector to one peer
@@ -73,6 +61,20 @@
 -- and its writer has since been forgotten, the copy brings that entry back on all nodes. An empty
 -- disk never brings an entry back.
 -- @module hearsay.crdt.map
+
+-- A durable node that restarts subtracts its downtime, which it measures by its wall clock. Once it
+-- hears from its peers, it corrects this estimate using the median of all wall clocks:
+--
+--   - If it has subtracted too much, entries get the time back, up to what they had on disk.
+--   - If it has subtracted too little, it subtracts the rest only if its clock went back by more
+--     than a minute.
+--   - With an even number of nodes there are two medians. The node uses the median that keeps
+--     entries longer.
+--   - Writes that the node stored before it heard from any peer are dated by its uncorrected clock.
+--     If that clock was behind, they expire early by the same amount after the next restart. But if
+--     the clock had stepped back by 10 s or more, the node subtracts no downtime from these writes.
+--   - If the node writes 16 MiB before it hears from a peer, the correction no longer restores
+--     entries that have expired.
 
 -- **Invariants:**
 --
@@ -387,9 +389,10 @@ function Map:discard(key, element, surplus)
   return was_there
 end
 
---- Removes a key of any kind, with all writes to it that this node has seen.
+--- Removes a key of any kind, with all writes to it that this node has seen. To remove one element
+--- of a set, use `discard`.
 ---@param key string
----@param ... nil no further argument is allowed; use `discard` to remove one element of a set
+---@param ... nil
 ---@return boolean # whether the map had it
 function Map:remove(key, ...)
   begin(self, "remove", key)

@@ -1,8 +1,12 @@
 --- A counter that goes up and down. hearsay.crdt describes what all types have in common.
 --
---     local total = pn_counter.new()
---     total:add(-3)
---     total:value()                -- -3
+--     local stock = durable.keep("stock", pn_counter.new())
+--     require("hearsay.crdt.gossip").start(stock)
+--
+--     node.on("restock", { delta = "integer" }, function(msg)
+--       stock:add(msg.body.delta)
+--       return { type = "restock_ok", stock = stock:value() }
+--     end)
 --
 -- It consists of two counters that only grow, one for what was added and one for what was taken
 -- away. With a single count nobody could tell which of two values is the later one.
@@ -36,8 +40,8 @@ local function count_of(self, id)
 end
 
 --- Counts up or down.
--- @param ... the delta, an integer. The name of a replica may come first; see
---   hearsay.crdt
+-- @tparam[opt] string replica see hearsay.crdt; a node leaves it out
+-- @tparam integer delta
 -- @treturn[1] table a state with only this change, which is all that others need to merge
 -- @treturn[2] nil
 -- @treturn[2] err abort if all that was ever added, or taken away, would not fit 64 bits. Nothing

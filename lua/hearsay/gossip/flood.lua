@@ -1,5 +1,7 @@
 --- Flooding: a node sends each new value to all neighbours but the one it came from.
 --
+--     local spread = gossip.start { policy = "flood", topology = "tree4" }
+--
 -- The seen-set ends the flood: a node passes a value on once. On a connected graph with e edges a
 -- value costs 2e - (n - 1) messages (on a tree n - 1, the minimum) and arrives after as many
 -- hops as the graph's diameter at most.

@@ -1,6 +1,8 @@
 --- GossipSub: values are flooded over a sparse mesh, and announcements to other neighbours repair
 --- the gaps.
 --
+--     local spread = gossip.start { policy = "gossipsub", degree = 6 }
+--
 -- Flooding a dense graph sends each node many copies of every value. So a node chooses `degree` of
 -- its neighbours as its *mesh*, and sends each new value only to them. At each heartbeat, a mesh
 -- with fewer than `low` or more than `high` members is resized to `degree`. The node also announces

@@ -3,6 +3,14 @@
 
 ---Refuses a client's value that the node cannot keep or pass on.
 ---
+---    local notes = {}
+---
+---    node.on("note", { note = "any" }, function(msg)
+---      nesting.check(msg.body.note) -- before the first change
+---      table.insert(notes, msg.body.note)
+---      return { type = "note_ok" }
+---    end)
+---
 ---A message may be nested at most 128 levels deep, and its transport limits its length. A client's
 ---value can fit in its request, but be too deep or too long for the message in which a node wraps
 ---it. A node that accepted such a value could never spread it. And a node that runs out of memory

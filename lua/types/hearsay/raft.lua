@@ -38,46 +38,6 @@
 ---nodes has stored that entry. Reads need no entry. Now and then a node saves its state as a
 ---snapshot, which replaces the older entries.
 ---
----The leader puts a timestamp, the group's time, on each entry. `apply` reads it with
----`group:time()`, and can schedule an operation for later with `group:schedule`. This example
----releases a lock unless its owner renews it within 10 s:
----
----    local node = require "hearsay"
----    local raft = require "hearsay.raft"
----
----    local owners = {} -- by the name of a lock
----    local group -- declared first, since `apply` uses it
----    group = raft.start {
----      name = "locks",
----      apply = function(op)
----        if op.expire then
----          owners[op.expire] = nil
----          return
----        elseif (owners[op.lock] or op.owner) == op.owner then
----          owners[op.lock] = op.owner
----          group:schedule(op.lock, 10, { expire = op.lock }) -- replaces the earlier one
----        end
----        return owners[op.lock]
----      end,
----      save = function() return owners end,
----      load = function(saved) owners = saved end,
----    }
----
----    node.on("lock", { name = "string", owner = "string" }, function(msg)
----      local owner, err = group:change({ lock = msg.body.name, owner = msg.body.owner })
----      return owner and { type = "lock_ok", owner = owner }, err
----    end)
----
----A client names itself in the body, since on real machines `msg.src` changes with each request.
----
----**Time.** The group's time never goes back, and uses no wall clock. The leader advances it with
----its own `node.now()`. A new leader continues from the timestamp of its last entry, plus the time
----since it received that entry. So a lease never ends early because clocks are set differently, or
----jump. A clock that runs 1% fast shortens a lease by up to 1%. A lease can end late, since only a
----leader can end it. If a majority restarts at once, the group's time may also miss the interval
----since the last entry. To keep that short, the leader adds an entry at least every 10 s while
----operations are scheduled.
----
 ---**Cost.** The leader sends all requests of one `window` as a batch, which takes 2(n-1) messages
 ---with n nodes. A request at a follower adds one message to the leader, and at most one back.
 ---
@@ -86,62 +46,6 @@
 ---election timeouts. With `durable`, the group also survives crashes of any number of nodes, and
 ---the loss of less than half of the disks: see `hearsay help clusters`. A node that restarts
 ---without its log, or with a copy of one, hears from all other nodes before it votes again.
----
----**Overload.** A node at once refuses a request that could not finish within `deadline`. If disk
----syncs or round trips are slow, it raises `election` and `deadline` by itself, up to 10 s. Under
----`hearsay live`, a node begins its first burst with about 120 changes, and sends four times as
----many in each round trip. It refuses the changes whose turn comes too late. A node logs when it
----becomes the leader, lags, catches up or refuses requests. It publishes its role, term, commit
----index and its followers' lag as metrics (node.measure).
----
----**Memory.** Above `--max-memory`, a node refuses operations of more than about 250 bytes of JSON.
----It still takes reads and smaller operations, so that clients can remove data. If small operations
----can fill your memory, call `nesting.check` before those that add data.
----
----**Errors in `apply`.** A Lua error is reported as a script error, and the client gets error 13.
----If `apply` runs out of memory, the node stops serving, even if a `pcall` catches the error. It
----then loads its last snapshot, and applies the later entries again.
----
----**Changing the script.** During a deployment, old and new scripts apply the same entries. So if
----you change what `apply` does, or the form of the state, raise the script's `version`, and keep
----the old behaviour while `raft.version()` is lower. Once every node runs the new script, the
----leader logs the new version, and each node calls `upgrade` at that entry. Until then you can roll
----any node back. Afterwards a script of a lower version refuses to start. A new group upgrades from
----version 0 at its first entry. `hearsay help operations` has an example.
----
----A durable node takes a snapshot when it stops and when changes pause, so that a new script does
----not apply old entries again. It also checks a changed script in two ways. It refuses to serve if
----an entry that it had applied without a Lua error now raises one, so let `apply` raise for an
----unknown operation. And it refuses if `save` drops or alters data that `load` has just got,
----unless the script has a higher version than that data.
----
----A crash can leave changes that no snapshot has. If the script or its parameters have changed
----since, and its version is not higher, the node takes the state from a peer. If no peer has it,
----the node refuses to serve, until it gets the earlier script or a higher version. An edit of
----comments does not count as a change.
----
----**Comparing replicas.** All nodes must compute the same state. The simulator compares their
----results and states. It also calls `save` and `load` and takes snapshots early in a run, so that a
----short test finds bugs in them. Nodes compare their whole states periodically, and report a
----difference. If a majority agrees on another state, a node stops serving, copies its state to the
----file `raft.rescue`, and loads the majority's. So keep caches out of what `save` returns.
----
----Since `pairs` has no fixed order, real nodes ignore the order of keys, of list items, and of the
----words in a string (separated by spaces or `,;:|&=`). They do not notice an extra empty table,
----unless it is a value in a hearsay.dict. With a custom `state`, they also miss values that are
----swapped between the rows of a list, or within a string.
----
----A node reports, but never acts on, values that are only swapped between rows, or floats that
----agree in ten digits. Two styles of saving cause false differences. One is a `save` that numbers,
----sums, concatenates or truncates rows in the order of `pairs`: sort the rows first. The other is a
----custom `state` that repeats a label such as `kind = "users"` in each part: make the label a key,
----as in `{ users = { alice = 100 } }`.
----
----**Large states.** A node handles no messages while it encodes the result of `save`. If that takes
----over half of `election`, it compares its state only once per snapshot. For more than a few
----megabytes, pass a `state`, which is saved in small parts. Use a hearsay.dict, or a custom
----object with the same methods `parts`, `clear` and `add`. If you switch a script from `save` and
----`load` to a `state`, `add` receives the old snapshot as a single part.
 ---
 ---The group consists of the nodes that `init` lists, and cannot change while it runs.
 ---`lua/hearsay/raft/server.lua` explains the protocol, which follows D. Ongaro and J. Ousterhout,
@@ -152,9 +56,9 @@ local raft = {}
 ---@class hearsay.raft.start.options
 ---@field name? string names the service, such as "locks". A durable node stores the name with its data, and then refuses to start with a script that has another name, or none
 ---@field apply fun(operation:any):any,any applies an operation to the state, and returns the result. To reject the operation, it returns nil and an error of hearsay.errors, or raises that error. It must depend only on the operation, the state and `group:time()`, and must not wait. The operation is a copy, so `apply` may keep or modify it
----@field save? fun():any returns the state, which must be JSON
+---@field save? fun():any returns the state, which must be JSON. Nodes compare it, so leave caches out, and sort rows before you number, sum or join them. The node handles no messages while it encodes the result, so use `state` for more than a few megabytes
 ---@field load? fun(saved:any) replaces the state by a saved one
----@field state? table in place of `save` and `load`: a state that is saved in parts
+---@field state? table in place of `save` and `load`: a state that is saved in parts. Use a hearsay.dict, or an object with its methods `parts`, `clear` and `add`. Do not repeat a label such as `kind = "users"` in each part, but make it a key. `add` gets a snapshot of an earlier script's `save` as a single part
 ---@field durable? boolean keeps the log on this node's disk; default: `node.has_disk`
 ---@field version? integer the version of `apply` and of the state's form. A script without one has version 0
 ---@field upgrade? fun(from:integer,to:integer) converts the state when the group's version rises, which may be by more than 1. The rules for `apply` hold for it too. If it raises, the node stops serving until it restarts with a corrected script
@@ -168,7 +72,9 @@ local raft = {}
 ---@field backlog? integer (default 8388608) the max bytes of uncommitted entries, and of the requests that wait at a node. An entry or request counts as its JSON text plus 512 bytes
 ---@field snapshot? integer (default 1000) a node takes a snapshot after this many entries, or this many KiB of entries. If its last snapshot is over 64 KiB, it also waits until the new entries are as large as that snapshot, or take a sixteenth of `--max-memory`
 
----Makes this node a member of the group. Call it once, at the top level of the script.
+---Makes this node a member of the group. Call it once, at the top level of the script. If disk
+---syncs or round trips are slow, the node raises `election` and `deadline` by itself, up to 10 s.
+---It publishes its role, term, commit index and its followers' lag as metrics.
 ---
 ---Raises on invalid options
 ---@param options hearsay.raft.start.options
@@ -178,6 +84,10 @@ function raft.start(options) end
 ---The group's version. In `apply` and `upgrade` it is that of the current entry, and so the same
 ---at all nodes. In `load` it is that of the snapshot. Elsewhere it is that of this node's state,
 ---which is up to date after `group:read()`.
+---
+---Raise the script's `version` whenever you change `apply` or the form of the state, and keep the
+---old behaviour while this number is lower. A new group upgrades from version 0 at its first entry.
+---See `hearsay help operations#change-a-script-that-uses-raft`.
 ---@return integer # at most the script's `version`; 0 before the first entry
 function raft.version() end
 
@@ -186,6 +96,11 @@ local a_server = {}
 
 ---Submits an operation, and waits for its result. The group applies it at most once, even if
 ---messages are resent. Call it in a handler or another coroutine.
+---
+---A node at once refuses a request that could not finish within `deadline`. Above `--max-memory`,
+---it also refuses operations of more than about 250 bytes of JSON. It still takes smaller ones, so
+---that clients can remove data. If those can fill your memory, call `nesting.check` before the
+---ones that add data. A Lua error in `apply` is a script error, and the client gets error 13.
 ---@param operation any what `apply` gets: any JSON value, but not nil
 ---@return any|any # a copy of what `apply` returned, or true if that was nothing; or nil
 ---@return hearsay.errors.err|nil # the error of `apply`; temporarily_unavailable if the change will never be made, as under overload or with a full memory; timeout if it may still be made; or malformed_request if no message can carry the operation
@@ -214,12 +129,45 @@ function a_server:on_leader(fn) end
 
 ---The group's time. In `apply` it is the timestamp of the current entry, and so the same at all
 ---nodes. Elsewhere it is the timestamp of the last entry that this node has applied.
+---
+---It never goes back, and uses no wall clock, so a lease never ends early because clocks are set
+---differently, or jump. A clock that runs 1% fast shortens a lease by up to 1%. A lease can end
+---late, since only a leader can end it, and by up to 10 s more if a majority restarts at once.
 ---@return number # seconds since the group began. If `apply` needs a date, put one into the operation
 function a_server:time() end
 
 ---Schedules an operation, which `apply` receives after a delay in the group's time. Call it in
 ---`apply`. The schedule is part of the replicated state: each node applies the operation once, at
----the same entry, also after restarts and snapshots. Its result is discarded.
+---the same entry, also after restarts and snapshots. Its result is discarded. This script releases
+---a lock unless its owner renews it within 10 s:
+---
+---    local node = require "hearsay"
+---    local raft = require "hearsay.raft"
+---
+---    local owners = {} -- by the name of a lock
+---    local group -- declared first, since `apply` uses it
+---    group = raft.start {
+---      name = "locks",
+---      apply = function(op)
+---        if op.expire then
+---          owners[op.expire] = nil
+---          return
+---        elseif (owners[op.lock] or op.owner) == op.owner then
+---          owners[op.lock] = op.owner
+---          group:schedule(op.lock, 10, { expire = op.lock }) -- replaces the earlier one
+---        end
+---        return owners[op.lock]
+---      end,
+---      save = function() return owners end,
+---      load = function(saved) owners = saved end,
+---    }
+---
+---    node.on("lock", { name = "string", owner = "string" }, function(msg)
+---      local owner, err = group:change({ lock = msg.body.name, owner = msg.body.owner })
+---      return owner and { type = "lock_ok", owner = owner }, err
+---    end)
+---
+---A client names itself in the body, since on real machines `msg.src` changes with each request.
 ---
 ---At each entry, a node first applies the operations that are due, earliest first, and then the
 ---entry's own change. Operations with the same due time run in the order of the changes that

@@ -3,7 +3,7 @@
 
 ---Registers that nodes merge: of two writes to a key, all nodes keep the later one.
 ---
----    local values = registers.new()
+---    local values = durable.keep("values", registers.new())
 ---
 ---    local unit = values:write({ { "x", 1 }, { "y", 2 } }) -- send it to the other nodes, which
 ---    values:merge(unit)                                    -- merge it

@@ -6,8 +6,8 @@
 ---    local pauses = retry.backoff { first = 0.1, cap = 1, random = node.random }
 ---    while not node.rpc(dest, body, 0.5) do node.sleep(pauses:next()) end
 ---
----Use a cap. Without one the pauses grow so long during a partition that nodes stay silent long
----after it has healed.
+---The cap keeps the pauses short in a long partition, so that nodes talk again soon after it has
+---healed. Pauses have jitter only if you pass `random`.
 ---
 ---The caller supplies the clock, the sleep and the random numbers, so all of this also runs in a
 ---plain test.
@@ -18,7 +18,7 @@ local retry = {}
 ---@field first? number (default 0.1) first pause in seconds
 ---@field factor? number (default 2) by which each pause is longer than the one before
 ---@field cap? number longest pause in seconds; default 1, or `first` if that is longer
----@field jitter? number (default 0.2) part of a pause that is random, from 0 to 1; needs `random`
+---@field jitter? number (default 0.2) part of a pause that is random, from 0 to 1. Without `random` there is none
 ---@field random? fun():number returns a number from 0 to 1, such as node.random
 
 ---A sequence of growing pauses.

@@ -18,7 +18,7 @@
 ---@class hearsay.seen
 local seen = {}
 
----A new set. An empty one takes 2.5 KB.
+---A new set. An empty one takes 0.5 KB.
 ---@param array? table|hearsay.seen.seen its first values
 ---@return hearsay.seen.seen
 function seen.new(array) end

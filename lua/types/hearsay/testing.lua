@@ -33,7 +33,7 @@ function testing.ids(n) end
 ---Loads a script into the nodes of a new cluster; no message is sent yet.
 ---@param script string its source, or its path: one line that ends with .lua. Only a node whose script has a path can be restarted
 ---@param options table as for start; `nodes` is a list
----@return table|nil # the cluster, see sim.run.cluster
+---@return table|nil # the simulator's own cluster, which is internal. Specs use `testing.start`
 ---@return string|nil # why the script does not load
 function testing.load(script, options) end
 

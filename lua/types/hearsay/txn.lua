@@ -1,19 +1,19 @@
 ---@meta hearsay.txn
 -- Written by `make docs`.
 
----Runs transactions, which are lists of operations:
----
----    ["r", key, null]          reads a value, which replaces the null in the reply
----    ["w", key, value]         writes a value
----    ["append", key, element]  appends to the list at a key
----
----A handler runs one like this:
+---Runs transactions, which are lists of operations. A handler runs one like this:
 ---
 ---    local done, writes = txn.run(msg.body.txn, function(key) return state[key] end)
 ---    for _, write in ipairs(writes) do
 ---      state[write[1]] = write[2]
 ---    end
 ---    return { type = "txn_ok", txn = done }
+---
+---The operations are:
+---
+---    ["r", key, null]          reads a value, which replaces the null in the reply
+---    ["w", key, value]         writes a value
+---    ["append", key, element]  appends to the list at a key
 ---
 ---`run` changes nothing, so a refused transaction leaves no trace. The caller makes the writes. If
 ---the handler does not wait in between (no rpc, no sleep), no other handler runs there: all reads

@@ -10,43 +10,62 @@
 --   state    an expression. After the request, a restart and the request again, `kept` must be its
 --            value at every node, or at its `keepers`
 
-local GOSSIP = 'require("hearsay.crdt.gossip").start(%s)'
+-- The case of an example that only starts a gossip policy.
+local function of_policy()
+  return {
+    after = 'node.on("add", function(m) spread:add(m.body.value) return { type = "ok" } end)',
+    request = { type = "add", value = "LIFE" }, state = "#spread.values", kept = 2,
+  }
+end
 
 return {
   ["hybrid.new"] = { request = { stamp = { 1, 0, "n1" } } },
   ["lamport.new"] = { request = { stamp = { 7, "n1" } } },
   ["version_vector.new"] = { request = { version = { n1 = 1 } } },
-  ["g_counter.new()\ntotal:add(3)"] = { after = GOSSIP:format("total"), state = "total:value()",
-    kept = 6 },
-  ["total:add(-3)"] = { after = GOSSIP:format("total"), state = "total:value()", kept = -6 },
-  ["gossip.start(total"] = { before = 'local gossip = require "hearsay.crdt.gossip"',
-    after = 'node.on("add", function() total:add(1) return { type = "add_ok" } end)',
+  ['durable.keep("likes"'] = {
+    after = 'node.on("like", function() likes:add(1) return { type = "ok" } end)',
+    request = { type = "like" }, state = "likes:value()", kept = 2 },
+  ["visits:add(1)"] = { request = { type = "visit" }, state = "visits:value()", kept = 2 },
+  ["stock:add("] = { request = { type = "restock", delta = -3 }, state = "stock:value()",
+    kept = -6 },
+  ["tags:add("] = { request = { type = "tag", tag = "LIFE" }, state = "#tags:value()", kept = 2 },
+  ["start(total"] = { after = 'node.on("add", function() total:add(1) return { type = "ok" } end)',
     request = { type = "add" }, state = "total:value()", kept = 2 },
-  ["lww_register.new"] = { after = GOSSIP:format("name"), state = "name:value()", kept = "Ada" },
-  ["or_set.new"] = { state = "#cart:value()", kept = 4, -- one for each life of a node
-    after = GOSSIP:format("cart") .. "node.on_init(function() cart:add(node.random()) end)" },
+  ["lww_register.new"] = { request = { type = "rename", name = "LIFE" }, state = "name:value()",
+    kept = "life 2" },
+  ["or_set.new"] = { request = { type = "swap", old = "life 1", new = "LIFE" },
+    state = "table.concat(cart:value())", kept = "life 2" },
   ['shop:increment("visits")'] = { request = { type = "open" }, reply = { theme = "light" },
     state = 'shop:get("visits")', kept = 2 },
-  ['durable.keep("stock"'] = { disk = true, request = { type = "deliver", item = "pear" },
+  ['durable.keep("stock", dict'] = { request = { type = "deliver", item = "pear" },
     state = 'stock:get("pear")', kept = 2, keepers = { "n0" } },
-  ['durable.keep("values"'] = { disk = true,
-    request = { type = "add", element = "LIFE" }, state = "#values", kept = 2, keepers = { "n0" } },
+  ["values:add(msg.body.element)"] = { request = { type = "add", element = "LIFE" },
+    state = "#values", kept = 2, keepers = { "n0" } },
   ["errors.new("] = { before = 'local key = "x"', reply = { code = 20 } },
   ["flow.new()"] = { before = 'node.on("item", function() end); node.on("probe", function() end)',
     after = [[table.insert(items, "a")
       node.on("go", function() send("n1") return { type = "ok", n = peer.sent } end)]],
     request = { type = "go" }, reply = { n = 1 } },
-  ['policy = "anti_entropy"'] = { state = "#spread.values", kept = 2,
-    after = 'node.on("add", function(m) spread:add(m.body.value) return { type = "ok" } end)',
-    request = { type = "add", value = "LIFE" } },
+  ['"flood", topology'] = of_policy(),
+  ['"push", topology'] = of_policy(),
+  ['"batch", topology'] = of_policy(),
+  ['"direct", window'] = of_policy(),
+  ['"push_pull", window'] = of_policy(),
+  ['"anti_entropy", window = 0.5'] = of_policy(),
+  ['"anti_entropy", window = 3'] = of_policy(),
+  ['"plumtree", topology'] = of_policy(),
+  ['"rumor", k'] = of_policy(),
+  ['"gossipsub", degree'] = of_policy(),
+  ['"hub", window = 0.5'] = of_policy(),
   ["link.all(values)"] = { state = "#values", kept = 4,
-    before = [[local values, neighbours = seen.new(), {}
-      node.on_init(function() neighbours = node.peers; values:add(node.random()) end)]] },
+    after = "node.on_init(function() values:add(node.random()) end)" },
+  ["nesting.check(msg.body.note)"] = { request = { type = "note", note = 1 } },
   ['policy = "hub", window = 0.3 }\n'] = { request = { type = "broadcast", message = "LIFE" },
     state = "#spread.values", kept = 2 },
   ['gossip.graph("tree4")'] = { before = 'node.on("hello", function() end)' },
   ["ids.flake()"] = { request = { type = "generate" }, reply = { type = "generate_ok" } },
-  ["kafka.serve {"] = { request = { type = "send", key = "k", msg = 1 }, reply = { offset = 0 } },
+  ["kafka.serve {"] = { request = { type = "send", key = "k", msg = 1 },
+    state = 'select(2, logs:read("k"))', kept = 2, keepers = { "n0" } },
   ["kafka.read(logs"] = { before = 'local logs = log.new(); logs:append("k", 7)',
     last = 'return { type = "ok", msgs = poll_all({ k = 0 }, { "k" }) }',
     reply = { msgs = { k = { { 0, 7 } } } } },

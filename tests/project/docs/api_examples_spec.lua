@@ -1,6 +1,7 @@
 -- #slow
--- Every example of the API reference runs, on three nodes, and again after a restart. A comment
--- that is only a number or a string is the value of its line. api_examples.lua has the rest.
+-- Every example of the API reference runs, on three nodes with disks, and again after a restart.
+-- It also starts as a real process. A comment that is only a number or a string is the value of its
+-- line. api_examples.lua has the rest.
 
 local cases = dofile("tests/project/docs/api_examples.lua")
 local isolation = dofile("tests/helpers/isolation.lua")
@@ -78,7 +79,7 @@ local function split(text)
     local main, rest = text:match("^(.-\n}\n)(%l+:add.*)$")
     return main or text, rest or ""
   end
-  local main, rest = text:match("^(.-%f[%w]local [%w_]+ = [%w_]+%.new[^\n]*\n)(.*)$")
+  local main, rest = text:match("^(.-%f[%w]local [%w_]+ = [^\n]*[%w_]%.new[^\n]*\n)(.*)$")
   return main or "", rest or text
 end
 
@@ -127,7 +128,7 @@ describe("the reference", function()
 
   local function run_in_nodes(text, case)
     local nodes = testing.start(sh:write("example.lua", script_of(text, case)),
-      { nodes = 3, latency = 5, strict = true, disk = case.disk })
+      { nodes = 3, latency = 5, strict = true, disk = true })
     for _, life in ipairs({ "life 1", "life 2" }) do
       local reply, err = nodes:ask("n0", request_of(case, life))
       assert.equal((case.reply or {}).code, err and err.code, err and err.text)
@@ -145,6 +146,16 @@ describe("the reference", function()
     end
   end
 
+  -- A real node refuses some scripts that would lose data, which the simulator runs.
+  local function start_for_real(text, case)
+    local init = sh:write("init.jsonl", json.encode({ src = "c0", dest = "n0", body = {
+      type = "init", msg_id = 1, node_id = "n0", node_ids = { "n0", "n1", "n2" } } }) .. "\n")
+    local ran = sh:run(("./node --data $(mktemp -d -p %s) %s <%s"):format(sh.folder,
+      sh:write("real.lua", script_of(text, case)), init))
+    assert.equal(0, ran.status, ran.err)
+    assert.matches('"init_ok"', ran.out)
+  end
+
   -- These run outside the nodes.
   local OTHERS = {
     ["hearsay.random"] = function(text)
@@ -156,6 +167,14 @@ describe("the reference", function()
       local ran = sh:run(sh.root .. "/sim test " .. sh:write("my_spec.lua", text),
         { cwd = sh.folder })
       assert.equal(0, ran.status, ran.out .. ran.err)
+    end,
+    ["hearsay.world"] = function(text)
+      local fault = sh:write("fault.lua",
+        ("return { begin = function(cluster)\n%send }"):format(text))
+      local ran = sh:run(("%s/sim test %s/challenges/echo_1.lua --nemesis %s --verbose --no-report")
+        :format(sh.root, sh.root, fault), { cwd = sh.folder })
+      assert.equal(0, ran.status, ran.out .. ran.err)
+      assert.matches("n1 paused", sh:run("cat store/latest/*.json*", { cwd = sh.folder }).out)
     end,
     ["sim.base.schema"] = function(text)
       local names = { schema = require "sim.base.schema" }
@@ -185,6 +204,7 @@ describe("the reference", function()
         end
         assert(case.state or not has_any(module, STATEFUL), "it needs a case with `state`")
         run_in_nodes(example.text, case)
+        start_for_real(example.text, case)
         if is_whole_script(example.text) then
           testing.start(sh:write("printed.lua", example.text), { nodes = 3, strict = true }):run(1)
           assert.same({}, missing_requires(example.text))
@@ -192,6 +212,13 @@ describe("the reference", function()
       end)
     end
   end
+
+  it("begins the page of each module with an example", function()
+    for _, path in ipairs(PAGES) do
+      local first = page.blocks(shell.read(path))[1]
+      assert(first and first.language == "lua" and first.line <= 12, path)
+    end
+  end)
 
   it("has one example for each case", function()
     for key in pairs(cases) do

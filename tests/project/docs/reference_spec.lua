@@ -8,6 +8,7 @@ local comments = require "docs.comments"
 local describe_module = dofile("tests/project/docs/api.lua")
 local files = require "docs.files"
 local json = require "hearsay.json"
+local lists = require "sim.base.lists"
 local shell = dofile("tests/helpers/shell.lua")
 
 local function lines_of(command)
@@ -148,12 +149,24 @@ describe("the reference", function()
         local extra = params[#names + 1]
         if extra == "..." or extra == "surplus" then -- see expect.no_more
           names[#names + 1] = extra
+        elseif params[#params] == "..." and names[#params] == "replica" then -- see crdt.replica
+          names = lists.append(table.move(names, 1, #params - 1, 1, {}), { "..." })
         end
         assert.same(params, json.array(names), where)
         checked = checked + 1
       end
     end)
     assert(checked > 100)
+  end)
+
+  it("shows no parameter that only catches surplus arguments, and names the first", function()
+    each_function(function(_, item, where)
+      for _, param in ipairs(item.params) do
+        assert.not_equal("nil", require("docs.types").plain(param.type), where)
+      end
+      local first = item.params[1]
+      assert(not (first and first.name == "..." and first.type == "any"), where)
+    end)
   end)
 
   it("has the fields of workloads that the check for misspelt ones knows", function()

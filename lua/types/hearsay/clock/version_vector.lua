@@ -25,9 +25,8 @@
 local version_vector = {}
 
 ---Makes a vector with all counts at 0.
----@param ... nil no arguments are allowed; pass an initial state to `merge`
 ---@return hearsay.clock.version_vector.Vector
-function version_vector.new(...) end
+function version_vector.new() end
 
 ---Checks that a value is a well-formed state of a vector.
 ---@param state any

@@ -3,9 +3,13 @@
 
 ---A counter that only grows. hearsay.crdt describes what all types have in common.
 ---
----    local total = g_counter.new()
----    total:add(3)
----    total:value()                -- 3
+---    local visits = durable.keep("visits", g_counter.new())
+---    require("hearsay.crdt.gossip").start(visits)
+---
+---    node.on("visit", function()
+---      visits:add(1)
+---      return { type = "visit_ok", visits = visits:value() }
+---    end)
 ---
 ---Each replica has a count of its own, which no other replica changes. So the greater of two counts
 ---of a replica is the later one, and nothing is counted twice. The value is the sum.
@@ -27,10 +31,12 @@ local a_g_counter = {}
 ---Counts up.
 ---
 ---Raises error 12 (malformed-request) for any other delta. In a handler, that becomes the reply
----@param ... any the delta, an integer from 0. The name of a replica may come first; see hearsay.crdt
+---@param replica? string see hearsay.crdt; a node leaves it out
+---@param delta integer from 0
 ---@return table|nil # a state with only this replica, which is all that others need to merge
 ---@return hearsay.errors.err|nil # abort if the sum would not fit 64 bits. Nothing is changed
-function a_g_counter:add(...) end
+---@overload fun(self: hearsay.crdt.g_counter.GCounter, delta: integer): table|nil, hearsay.errors.err|nil
+function a_g_counter:add(replica, delta) end
 
 ---Returns the sum of all replicas.
 ---@return integer|nil

@@ -4,6 +4,14 @@
 ---A set to which elements are added and never removed. hearsay.crdt describes what all types have
 ---in common.
 ---
+---    local tags = durable.keep("tags", g_set.new())
+---    require("hearsay.crdt.gossip").start(tags)
+---
+---    node.on("tag", { tag = "any" }, function(msg)
+---      tags:add(msg.body.tag)
+---      return { type = "tag_ok", tags = tags:value() }
+---    end)
+---
 ---Elements are any JSON values; 1, 1.0 and "1" are different. Adding is O(1), merging is
 ---O(state), and `state` sorts: O(n log(n)).
 ---@class hearsay.crdt.g_set

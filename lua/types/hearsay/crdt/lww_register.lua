@@ -4,9 +4,13 @@
 ---A register that holds one value, where the last write wins. hearsay.crdt describes what all
 ---types have in common.
 ---
----    local name = lww_register.new()
----    name:set("Ada")
----    name:value()                 -- "Ada"
+---    local name = durable.keep("name", lww_register.new())
+---    require("hearsay.crdt.gossip").start(name)
+---
+---    node.on("rename", { name = "string" }, function(msg)
+---      name:set(msg.body.name)
+---      return { type = "rename_ok", name = name:value() }
+---    end)
 ---
 ---Each write gets a stamp, [time, replica], and replicas keep the value with the greatest stamp.
 ---The time comes from the node's wall clock, and always exceeds the time of the value that the
@@ -21,16 +25,17 @@
 local lww_register = {}
 
 ---Makes a register without a value.
----@param ... nil no arguments are allowed; pass an initial state to `merge`
 ---@return hearsay.crdt.lww_register.Register
-function lww_register.new(...) end
+function lww_register.new() end
 
 ---@class hearsay.crdt.lww_register.Register
 local a_register = {}
 
 ---Writes a copy of a value, which replaces every value that this replica has seen.
----@param ... any the value: any JSON value, including json.null. Before init and in plain Lua, the name of the writing replica comes first
-function a_register:set(...) end
+---@param replica? string only before init and in plain Lua
+---@param value any any JSON value, including json.null
+---@overload fun(self: hearsay.crdt.lww_register.Register, value: any)
+function a_register:set(replica, value) end
 
 ---Returns a copy of the value.
 ---@return any # nil if there is none

@@ -4,43 +4,41 @@
 ---A set with add and remove, in which an add wins over a concurrent remove. hearsay.crdt describes
 ---what all types have in common.
 ---
----    local cart = or_set.new()
----    cart:add("milk")
----    cart:remove("milk")
+---    local cart = durable.keep("cart", or_set.new())
+---    require("hearsay.crdt.gossip").start(cart)
 ---
----Each add has its own tag, a *dot*: [replica, number]. A remove deletes the dots that its replica
----has seen (observed-remove). A concurrent add has another dot, and stays. A removed element can be
----added again.
+---    node.on("swap", { old = "any", new = "any" }, function(msg)
+---      cart:remove(msg.body.old)
+---      cart:add(msg.body.new)
+---      return { type = "swap_ok", items = cart:value() }
+---    end)
 ---
----There are no tombstones. Instead, a version vector records which dots a replica has ever seen.
----Suppose that only one of two merging states has a dot. If the other state's vector covers that
----dot, the dot was removed there; otherwise it is new. So a state holds only the current elements,
----and one number for each replica.
+---A remove affects only the adds that its replica has seen, and a removed element can be added
+---again. A state holds only the current elements, and one number for each replica.
 ---
 ---A node becomes a new replica at each start, even with hearsay.durable, because its disk may be an
 ---old copy. So each restart that is followed by an add permanently adds about 20 bytes to the
 ---state.
 ---
----Source: A. Bieniusa, M. Zawirski, N. Preguica, M. Shapiro, C. Baquero, V. Balegas, S. Duarte, An
----Optimized Conflict-free Replicated Set, INRIA 8083, 2012. For n elements `add`, `remove` and
----`has` are O(1), `merge` is O(n), and `state` sorts: O(n log(n)).
+---`add`, `remove` and `has` are O(1), `merge` is O(n), and `state` sorts: O(n log(n)).
 ---@class hearsay.crdt.or_set
 local or_set = {}
 
 ---Makes an empty set.
----@param ... nil no arguments are allowed; pass an initial state to `merge`
 ---@return hearsay.crdt.or_set.ORSet
-function or_set.new(...) end
+function or_set.new() end
 
 ---@class hearsay.crdt.or_set.ORSet
 local a_or_set = {}
 
 ---Adds a copy of an element. If the set has it already, the add still wins over concurrent
 ---removes.
----@param ... any the element: any JSON value, where 1, 1.0 and "1" are different. Before init and in plain Lua, the name of the writing replica comes first
+---@param replica? string only before init and in plain Lua
+---@param element any any JSON value, where 1, 1.0 and "1" are different
 ---@return boolean? # whether it is new
 ---@return hearsay.errors.err? # abort if this replica's count of adds would overflow 64 bits
-function a_or_set:add(...) end
+---@overload fun(self: hearsay.crdt.or_set.ORSet, element: any): boolean?, hearsay.errors.err?
+function a_or_set:add(replica, element) end
 
 ---Removes an element, with all adds of it that this replica has seen.
 ---@param element any

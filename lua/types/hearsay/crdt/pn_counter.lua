@@ -3,9 +3,13 @@
 
 ---A counter that goes up and down. hearsay.crdt describes what all types have in common.
 ---
----    local total = pn_counter.new()
----    total:add(-3)
----    total:value()                -- -3
+---    local stock = durable.keep("stock", pn_counter.new())
+---    require("hearsay.crdt.gossip").start(stock)
+---
+---    node.on("restock", { delta = "integer" }, function(msg)
+---      stock:add(msg.body.delta)
+---      return { type = "restock_ok", stock = stock:value() }
+---    end)
 ---
 ---It consists of two counters that only grow, one for what was added and one for what was taken
 ---away. With a single count nobody could tell which of two values is the later one.
@@ -22,10 +26,12 @@ local a_pn_counter = {}
 ---Counts up or down.
 ---
 ---Raises error 12 (malformed-request) for any other delta. In a handler, that becomes the reply
----@param ... any the delta, an integer. The name of a replica may come first; see hearsay.crdt
+---@param replica? string see hearsay.crdt; a node leaves it out
+---@param delta integer
 ---@return table|nil # a state with only this change, which is all that others need to merge
 ---@return hearsay.errors.err|nil # abort if all that was ever added, or taken away, would not fit 64 bits. Nothing is changed
-function a_pn_counter:add(...) end
+---@overload fun(self: hearsay.crdt.pn_counter.PNCounter, delta: integer): table|nil, hearsay.errors.err|nil
+function a_pn_counter:add(replica, delta) end
 
 ---Returns what was added minus what was taken away.
 ---@return integer|nil

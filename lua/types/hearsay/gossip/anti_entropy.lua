@@ -4,14 +4,9 @@
 ---Anti-entropy: once a window each node compares its values with those of a random other node, and
 ---afterwards both have the values of either.
 ---
----    a                                          b
----    |--- digest of a's values ---------------->|
----    |<-- what a may lack, and b's digest ------|    no answer if the digests are equal
----    |--- what b may lack --------------------->|
+---    local spread = gossip.start { policy = "anti_entropy", window = 0.5 }
 ---
----A digest has a summary for each of 64 ranges of hashes. Where large sets differ in more than one
----value of a range, the nodes split that range in further messages. So a repair costs the missing
----values, and about 100 bytes for each. Values travel on links (hearsay.gossip.link).
+---A repair costs the missing values, and about 100 bytes for each.
 ---
 ---Cost: n to 3n messages a window for up to a few thousand small values, and n when nothing is new.
 ---A value reaches everybody after about log2(n) + log2(log(n)) windows; that is an expectation, not
@@ -22,9 +17,6 @@
 ---
 ---    local spread = gossip.start { policy = "direct" }
 ---    gossip.start { policy = "anti_entropy", window = 3, values = spread.values }
----
----Source: Demers et al., Epidemic Algorithms for Replicated Database Maintenance, 1987, section
----1.3. One checksum of all values would differ all the time under load, hence the ranges.
 ---@class hearsay.gossip.anti_entropy
 local anti_entropy = {}
 

@@ -3,6 +3,8 @@
 
 ---Direct: the node that gets a value from a client sends it to all others at once.
 ---
+---    local spread = gossip.start { policy = "direct", window = 0.1 }
+---
 ---A message to a node carries the sender's new values, and confirms the receiver's values
 ---(hearsay.gossip.link). As long as both nodes have new values, confirmations cost no message of
 ---their own.

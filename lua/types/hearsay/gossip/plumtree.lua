@@ -3,6 +3,8 @@
 
 ---Plumtree: each node's values travel along a spanning tree, and announcements repair the trees.
 ---
+---    local spread = gossip.start { policy = "plumtree", topology = "random:4" }
+---
 ---Flooding is robust but sends many duplicates, and a tree sends none but breaks easily. Plumtree
 ---combines them. At first every link is *eager*: a node forwards each new value over it at once. A
 ---node that gets a duplicate *prunes* a link for all values from the same *root*, the node that got

@@ -3,6 +3,8 @@
 
 ---Push: a node resends values to each neighbour until the neighbour confirms them.
 ---
+---    local spread = gossip.start { policy = "push", topology = "grid" }
+---
 ---A node has one request at a time under way to each neighbour, with the values that the neighbour
 ---lacks (hearsay.gossip.link). Values that come meanwhile share the next request.
 ---After a failure the node waits longer each time, up to `cap`. Without a cap it could be asleep

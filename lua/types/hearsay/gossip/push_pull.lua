@@ -3,6 +3,8 @@
 
 ---Push-pull: once per window, each node exchanges values with one random neighbour.
 ---
+---    local spread = gossip.start { policy = "push_pull", window = 0.5 }
+---
 ---Random exchanges spread a value to all nodes without any tree or hub that could fail. The message
 ---`push_pull` carries the values that the neighbour has not confirmed, and `push_pull_reply`
 ---carries the neighbour's values back. Each pair of nodes has a link (hearsay.gossip.link), which
@@ -17,10 +19,6 @@
 ---
 ---The policy tolerates message loss, partitions, restarts, and nodes that can reach each other only
 ---through other nodes.
----
----Source: Karp et al., Randomized Rumor Spreading, 2000. The paper stops sending a rumor after a
----number of rounds. Here a value is offered to each neighbour until that neighbour confirms it, so
----that it also reaches nodes that were unreachable.
 ---@class hearsay.gossip.push_pull
 local push_pull = {}
 
