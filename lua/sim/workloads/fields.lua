@@ -176,8 +176,8 @@ return {
   workload = { "operations", "generator", "check", "final", "is_behind", "setup", "services",
     "timeout", "replies", "declines", "styles", "read_back", "new_work", "checks_probes",
     "before_final", "contents", "census", "smaller", "is_about", "words", "defects",
-    "has_too_little", "excuse", "symptoms", "explore", "spreads", "has_topology", "is_vague",
-    "is_patient", "at_random", "is_fallback", "is_generated" },
+    "has_too_little", "excuse", "symptoms", "explore", "spreads", "has_topology",
+    "is_generated", "is_vague", "is_patient", "at_random", "is_fallback" },
   operation_type = { "value", "request", "reply", "is_read", "perform", "result", "misfit",
     "answers", "is_optional", "probe", "marks", "message", "is_local", "may_block" },
 }
