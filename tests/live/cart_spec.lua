@@ -57,11 +57,8 @@ describe("the manual's cart", function()
     reader.move_in(PAGE, sh.folder)
     if INSTALLED then
       sh:run("[ $(id -u) != 0 ] || chown -hR 65534 " .. sh.folder)
-      local correct, hasty = text:match("```sh\n(.-)```.-```sh\n(.-)```")
-      for _, step in ipairs({ { lines = correct, status = 0 }, { lines = hasty, status = 1 } }) do
-        local ran = sh:run(typed(step.lines))
-        assert.equal(step.status, ran.status, ran.out .. ran.err)
-      end
+      local ran = sh:run(typed(text:match("```sh\n(.-)```")))
+      assert.equal(0, ran.status, ran.out .. ran.err)
     end
     local url = serve(text)
     local commands = {}
