@@ -145,15 +145,21 @@ function files.modules()
   return groups, all
 end
 
+-- The page of hearsay.gossip describes `spread:add` for all policies.
+local function is_shown(module, item)
+  if module.name == "hearsay.world" then
+    return WORLD_METHODS[item.name]
+  end
+  return not (module.name:find("^hearsay%.gossip%.") and item.name == "add" and #item.params == 1)
+end
+
 -- Returns the groups with only the modules and the items that the reference shows.
 local function for_reference(groups)
   return lists.map(groups, function(group)
     local shown = lists.filter(group.modules, function(one) return one.name ~= WITHOUT_PAGE end)
     return { title = group.title, modules = lists.map(shown, function(module)
       return { name = module.name, text = module.text,
-        items = lists.filter(module.items, function(item)
-          return module.name ~= "hearsay.world" or WORLD_METHODS[item.name]
-        end) }
+        items = lists.filter(module.items, function(item) return is_shown(module, item) end) }
     end) }
   end)
 end

@@ -92,9 +92,7 @@ function options.reference()
       lines[#lines + 1] = ("./sim %s %s"):format(name, form)
     end
     lines[#lines + 1] = "```"
-    for _, paragraph in ipairs(command.about) do
-      lines[#lines + 1] = "\n" .. escaped(paragraph)
-    end
+    lines[#lines + 1] = "\n" .. escaped(command.about[1]) -- `help` has the other paragraphs
     add_own_options(lines, command, anchors)
   end
   lines[#lines + 1] = "\n## Options of a run"

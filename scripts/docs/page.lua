@@ -40,16 +40,18 @@ end
 
 local function write_params(params, out, prefix)
   for _, param in ipairs(params) do
-    local kind = types.plain(param.type)
-    if kind == "any" then
+    local kind, text = types.plain(param.type), param.text
+    if kind == "any" and text:find("^any ") and not param.default then
+      kind, text = text, "" -- such as "any JSON value", which says more than the type
+    elseif kind == "any" then
       kind = "any value"
     end
     if param.default then
       kind = kind .. ", default `" .. param.default .. "`"
-    elseif param.is_optional then
+    elseif param.is_optional and prefix ~= "" then -- an argument has brackets instead
       kind = kind .. ", optional"
     end
-    out[#out + 1] = (described(prefix .. param.name, kind, param.text))
+    out[#out + 1] = (described(prefix .. param.name, kind, text))
     if param.fields[1] then
       local fields = {}
       write_params(param.fields, fields, ".")

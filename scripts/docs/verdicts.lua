@@ -1,49 +1,52 @@
---- The table of codes and policies in results.md.
+--- The table of codes in results.md, and the cases in which a code gets another mark.
 
 local codes = require "sim.verdict.codes"
-local policy = require "sim.verdict.policy"
+local lists = require "sim.base.lists"
 
 local SIGNS = { VALID = "✔", DOUBT = "!", DEFECT = "!", UNKNOWN = "?", INVALID = "✘",
-  OVERLOOKED = "✘", SAME = "=" }
-local AMENDMENTS = { { "lenient", "with `--no-strict`" }, { "search", "in a search" },
-  { "slowed", "if a search chose the latency or the size" },
-  { "short", "in a short load" }, { "ranked", "in `compare`" },
-  { "compared", "if a challenge or a search adds `--converge`" } }
+  OVERLOOKED = "✘", SAME = "that of its symptoms" }
 
--- What each class gets with added latency. The page states this rule, so a row has only exceptions.
-local WITH_LATENCY = { violation = "!", crash = "!", hang = "✔" }
+-- The policies and amendments of sim.verdict.policy that a reader can meet.
+local CASES = {
+  { "lenient", "With `--no-strict`" },
+  { "hearsay", "With a server, or a workload that Maelstrom lacks" },
+  { "jepsen", "For a history from Jepsen" },
+  { "short", "If `--load` or `--operations` limits the load" },
+  { "search", "In a search" },
+  { "slowed", "If a search has chosen the latency or the size" },
+  { "latency", "If a search adds latency to a challenge" },
+  { "compared", "If a challenge or a search adds `--converge`" },
+  { "ranked", "In `compare`" },
+}
 
--- Returns the mark of a code under the first policy, followed by the cases in which it differs.
----@param entry sim.CodeEntry
+-- Returns a sentence for each mark that a case gives to codes in place of their usual one.
+---@param name string
 ---@return string
-local function marks_of(entry)
-  local except = entry.except or {}
-  local usual = SIGNS[policy.get(policy.NAMES[1])[entry.code]]
-  local marks = { usual }
-  for _, name in ipairs(policy.NAMES) do
-    local sign = SIGNS[policy.get(name)[entry.code]]
-    if sign ~= usual then
-      table.insert(marks, ("%s under `%s`"):format(sign, name))
+local function exceptions(name)
+  local signs, by_sign = {}, {}
+  for _, entry in ipairs(codes) do
+    local sign = SIGNS[(entry.except or {})[name]]
+    if sign and sign ~= SIGNS[entry.mark] then
+      if not by_sign[sign] then
+        table.insert(signs, sign)
+      end
+      lists.add(by_sign, sign, ("`%s`"):format(entry.code))
     end
   end
-  for _, amendment in ipairs(AMENDMENTS) do
-    if except[amendment[1]] then
-      table.insert(marks, SIGNS[except[amendment[1]]] .. " " .. amendment[2])
-    end
-  end
-  local with_latency = SIGNS[except.latency] or usual
-  if with_latency ~= (WITH_LATENCY[entry.class] or usual) then
-    table.insert(marks, with_latency .. " with added latency")
-  end
-  return table.concat(marks, "; ")
+  return table.concat(lists.map(signs, function(sign)
+    return ("%s for %s."):format(sign, table.concat(by_sign[sign], ", "))
+  end), " It is ")
 end
 
 ---@return string
 return function()
-  local lines = { "| code | class | means | mark |", "| --- | --- | --- | --- |" }
+  local lines = { "| code | means | usual mark |", "| --- | --- | --- |" }
   for _, entry in ipairs(codes) do
-    table.insert(lines, ("| `%s` | %s | %s | %s |"):format(entry.code, entry.class, entry.meaning,
-      marks_of(entry)))
+    table.insert(lines, ("| `%s` | %s | %s |"):format(entry.code, entry.meaning, SIGNS[entry.mark]))
+  end
+  table.insert(lines, "")
+  for _, case in ipairs(CASES) do
+    table.insert(lines, ("- %s, the mark is %s"):format(case[2], exceptions(case[1])))
   end
   return table.concat(lines, "\n")
 end
