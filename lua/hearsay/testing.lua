@@ -46,6 +46,7 @@ local script_files = require "hearsay.internal.script_files"
 local script_graph = require "sim.program.script_graph"
 local sorted = require "hearsay.sorted"
 local spec_failures = require "sim.diagnosis.spec_failures"
+local spec_graphs = require "sim.run.spec_graphs"
 local spec_holds = require "sim.diagnosis.spec_holds"
 local worlds = require "hearsay.world"
 
@@ -259,8 +260,7 @@ local function note_request(self, body)
   return body
 end
 
-local function warn_of_unread(script, options)
-  local why = script_files.why_unread(script, words_of(options.args), script_files.read)
+local function warn(why)
   if why then
     io.stderr:write("hearsay.testing: warning: ", format.clean(why), "\n")
   end
@@ -301,7 +301,9 @@ function testing.start(script, options, ...)
   expect.no_more("testing.start", ...)
   options = options or {}
   check_options("testing.start", options)
-  warn_of_unread(script, options)
+  local args = words_of(options.args)
+  local why_unread = script_files.why_unread(script, args, script_files.read)
+  warn(why_unread)
   local nodes = options.nodes or 1
   expect.that("testing.start", tonumber(nodes) or expect.is_list(nodes),
     "a number or a list of ids as nodes", nodes)
@@ -338,7 +340,10 @@ function testing.start(script, options, ...)
   if options.topology then
     send_topology(cluster)
     self.has_sent_topology = true
+    warn(spec_graphs.why_unused_option(self.world, options.topology))
   end
+  warn(not why_unread
+    and spec_graphs.why_unused_argument(self.world, { script, table.unpack(args) }))
   for _, incident in ipairs(fidelity.find(cluster)) do
     io.stderr:write("hearsay.testing: warning: ", incident.kind, ": ", incident.node, ": ",
       format.clean(incident.text), "\n")

@@ -106,6 +106,9 @@ function cluster.region_of(id)
     return cluster.regions[id]
   end
   local text = host.find_region(id)
+  if not text then
+    host.declare("missed regions", "true") -- see sim.run.hidden_scripts
+  end
   return text and json.decode(text) or nil
 end
 

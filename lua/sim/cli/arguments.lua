@@ -81,9 +81,12 @@ function arguments.read(args, name, on_parsed)
     build_project(opts, words)
   end
   if opts.run and not opts.merge then
-    local run, notes = options.resolve(opts.run,
-      setmetatable({ challenge = opts.challenge }, { __index = command }))
-    opts.asked, opts.run = opts.run.given, run
+    opts.asked = opts.run.given
+    local run, notes = options.resolve(opts.run, setmetatable({
+      challenge = opts.challenge, typed = opts.typed,
+      shared_nodes = command.nodes_of_runs and function() return command.nodes_of_runs(opts) end,
+    }, { __index = command }))
+    opts.run = run
     lists.append(opts.notes, notes)
     limits.check_seeds(run, opts.seeds or opts.test_count or 1)
     limits.check_encoding(opts.given)

@@ -5,6 +5,7 @@ local declared = require "sim.graph.declared"
 local description = require "sim.options.description"
 local escape = require "sim.base.escape"
 local failure = require "sim.base.failure"
+local graph = require "sim.graph"
 local idle_topology = require "sim.options.idle_topology"
 local lists = require "sim.base.lists"
 local program = require "cli.program"
@@ -18,9 +19,12 @@ local MAX_NODES = 25 -- in the cluster that shows what the script does with a to
 ---@return boolean
 local function keeps_graph(run)
   local words = assert(scripts.words(run))
-  local has_started, nodes = pcall(require("hearsay.testing").start, words[1], {
-    nodes = { table.unpack(run.nodes, 1, math.min(#run.nodes, MAX_NODES)) },
-    args = { table.unpack(words, 2) }, topology = run.topology, strict = false })
+  local ids = { table.unpack(run.nodes, 1, math.min(#run.nodes, MAX_NODES)) }
+  local has_started, nodes = pcall(function()
+    return require("hearsay.testing").start(words[1], { nodes = ids, strict = false,
+      args = { table.unpack(words, 2) },
+      topology = graph.build(run.topology, ids, run.seed).neighbours })
+  end)
   if not has_started then
     return false
   end
@@ -54,8 +58,9 @@ end
 return function(opts)
   if not opts.run or opts.help or opts.merge or opts.recorded or opts.run.strict then
     return
-  elseif not opts.several and (opts.parameter_count or opts.run.program.words[2]) then
-    require("sim.run.topology_argument")(opts.run, opts) -- `compare` checks each of its programs
+  elseif not opts.several and (opts.parameter_count or opts.run.program.words[2] or opts.run.mix)
+  then -- `compare` checks each of its programs
+    lists.append(opts.notes, require("sim.run.topology_argument").check(opts.run, opts))
   end
   local several = opts.several or { bin = {}, topology = { opts.run.topology } }
   if several.bin[2] or not lists.contains(opts.typed, "topology") then

@@ -209,15 +209,35 @@ local function conclude(opts, shown, missing)
   return marks.status(aggregate.all(parts))
 end
 
+-- Refuses the argument topology= for a program that ignores it, since the challenge would pass on
+-- another graph. A program that cannot start is left to the challenge, which reports that.
+---@param opts sim.CommandLine
+---@param chosen sim.Entry[]
+---@return string[] warnings
+local function check_topology(opts, chosen)
+  local words = lists.append(lists.append({}, opts.bin), opts.args)
+  local entry = lists.find(words, function(word) return word:find("^topology=") end)
+    and lists.find(chosen, function(one) return one.task.options:find("^%-w broadcast") end)
+  local run = entry and failure.catch(grade.describe, entry, entry.task.options)
+  if not (entry and run) then
+    return {}
+  end
+  local topology_argument = require "sim.run.topology_argument"
+  return { topology_argument.check_program(run, { skipped = topology_argument.unchecked(opts),
+    advice = ("A challenge suggests its own graph. To suggest another, use test with --challenge "
+      .. "%s\nand --topology."):format(entry.task.name) }) }
+end
+
 function challenge.main(opts)
   if not opts.operand then
     return list()
   end
   local chosen, missing, notes = entries.of(opts)
+  notes = lists.append(notes or {}, check_topology(opts, chosen))
   local sheets = lists.map(chosen, function(entry) return { entry = entry, attempts = {} } end)
   -- Among the programs of a repository, one that does not compile is only a result.
   local shown = screen.new(sheets, opts, missing ~= nil, missing and #chosen > 1)
-  for _, note in ipairs(notes or {}) do
+  for _, note in ipairs(notes) do
     shown.note(note)
   end
   local status

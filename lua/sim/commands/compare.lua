@@ -77,7 +77,7 @@ local compare = {
   },
   takes_run = true, takes_several = true, swept = { "mix", table.unpack(plan.SWEPT) },
   first_value = plan.first_value, first_arguments = plan.first_arguments, adds_faults = true,
-  first_program = plan.first_program, graphs_in = sweep.graphs,
+  first_program = plan.first_program, graphs_in = sweep.graphs, nodes_of_runs = plan.first_nodes,
   options = {
     { name = "seeds", takes = "N", parse = kinds.integer(1, 1000000), default = 3,
       is_neutral = true, help = "Number of seeds for each run, from --seed up. Without this "
@@ -117,8 +117,7 @@ local compare = {
 -- The options of a challenge are defaults.
 compare.presets = challenges.presets_of
 
--- The options that --merge uses; faults and --payload decide how rows are ranked. It has notes of
--- its own about a program.
+-- The options that --merge uses. It has notes of its own about a program, faults and --payload.
 local FOR_MERGE = { "merge", "challenge", "limits", "cost", "csv", "verbose", "wide", "json",
   "color", "payload", "bin", "page", table.unpack(sources.options) }
 

@@ -2,6 +2,7 @@
 --- faults count. The JSON of a comparison keeps those options, and --merge applies them again.
 
 local challenges = require "sim.options.challenges"
+local description = require "sim.options.description"
 local figures = require "sim.compare.figures"
 local format = require "sim.base.format"
 local limits = require "sim.compare.limits"
@@ -19,16 +20,18 @@ local goals = {}
 ---@param opts sim.CommandLine
 ---@return sim.compare.Asked
 local function typed(opts)
-  return { cost = opts.cost or opts.run.payload and "bytes" or nil, challenge = opts.challenge,
+  return { cost = opts.cost, challenge = opts.challenge,
     limits = opts.given.limits --[[@as string?]] }
 end
 
 -- --limits replaces those of a challenge. The default cost is chosen later, since it depends on the
 -- figures that the runs have.
 ---@param asked sim.compare.Asked
----@param opts sim.CommandLine
+---@param run sim.Description
+---@param typed_names string[] the options that the user has typed
 ---@return sim.compare.Goal
-local function goal_of(asked, opts)
+local function goal_of(asked, run, typed_names)
+  asked.cost = asked.cost or run.payload and "bytes" or nil
   local of_task = asked.challenge and challenges.tasks[asked.challenge].limits or {}
   local bounds = asked.limits and limits.kind(asked.limits) or {}
   for _, pair in ipairs({ { "messages", of_task.servers }, { "median", of_task.median },
@@ -39,10 +42,10 @@ local function goal_of(asked, opts)
         is_open = true })
     end
   end
-  return { asked = asked, bounds = bounds, needs_faults = sources.is_given(opts.run),
+  return { asked = asked, bounds = bounds, needs_faults = sources.is_given(run),
     challenge = not asked.limits and asked.challenge or nil,
     picks_winner = (asked.challenge or asked.limits) ~= nil,
-    names_faults = sources.is_named(opts.typed),
+    names_faults = sources.is_named(typed_names),
     cost = asked.cost and figures.named(asked.cost) or nil }
 end
 
@@ -62,7 +65,7 @@ end
 ---@param opts sim.CommandLine
 ---@return sim.compare.Goal
 function goals.of_line(opts)
-  local goal = goal_of(typed(opts), opts)
+  local goal = goal_of(typed(opts), opts.run, opts.typed)
   weigh_challenge(goal, opts.challenge)
   return goal
 end
@@ -82,6 +85,33 @@ local function stored(list, option)
   return text
 end
 
+-- Faults and --payload change the runs, so a merge cannot apply them. They only tell it how the
+-- runs were made, which files in format 1 do not record. This returns the run and the typed options
+-- without those that the files contradict or already state, and warns about the former.
+---@param opts sim.CommandLine
+---@param list sim.Part[]
+---@return sim.Description
+---@return string[]
+local function run_of_files(opts, list)
+  local labelled = lists.find(list, function(part) return part.data.format end)
+  if not labelled then
+    return opts.run, opts.typed
+  end
+  local changes = {}
+  for _, name in ipairs({ "payload", table.unpack(sources.options) }) do
+    if lists.contains(opts.typed, name) then
+      local entry = parts.entry(labelled.data, name)
+      if entry ~= parts.option_entry(name, opts.run.given[name]) then
+        io.stderr:write(format.clean(("hearsay: warning: --%s has no effect: --merge only reads "
+          .. "files, and %s ran %s"):format(name, labelled.path,
+          entry and "with " .. entry or "without it")), "\n")
+      end
+      changes[name] = entry and opts.run[name] or false
+    end
+  end
+  return description.vary(opts.run, changes), {}
+end
+
 --- Returns the goal of merged files. An option of the command line replaces the stored one.
 ---@param opts sim.CommandLine
 ---@param list sim.Part[]
@@ -93,7 +123,7 @@ function goals.of_files(opts, list)
     asked.limits, asked.challenge = asked.limits or stored(list, "limits"),
       stored(list, "challenge")
   end
-  local goal, name = goal_of(asked, opts), asked.challenge
+  local goal, name = goal_of(asked, run_of_files(opts, list)), asked.challenge
   for _, part in ipairs(list) do
     goal.needs_faults = goal.needs_faults or parts.has_faults(part.data)
     goal.names_faults = goal.names_faults or part.data.header.faults ~= nil

@@ -1,9 +1,12 @@
 --- Lists the notes below the table of compare. They say why a row is invalid or doubtful, which
---- faults had no effect, and which rows ignored --topology or their arguments.
+--- faults had no effect, and which rows ignored --topology or their arguments, or had other
+--- latencies than the rest.
 
 local effects = require "sim.nemesis.effects"
 local format = require "sim.base.format"
+local header = require "sim.show.header"
 local lists = require "sim.base.lists"
+local rows_of = require "sim.compare.rows"
 local statistics = require "sim.compare.statistics"
 local verdicts = require "sim.show.verdict"
 
@@ -48,6 +51,7 @@ function notes.of(compared, name_of)
       text = format.cut(format.clean(name_of(row) .. ": " .. text), NOTE_COLUMNS) } or nil })
   end
   local is_named = {} -- the programs that ignore their arguments, and have their note
+  local has_own_latencies = {} -- the choices that have their note about that
   for _, row in ipairs(compared.rows) do
     local plain = statistics.why_invalid(row.plain.stats)
     local faulty = statistics.why_invalid(row.faulty.stats)
@@ -66,6 +70,13 @@ function notes.of(compared, name_of)
       is_named[row.program] = true
       table.insert(all, { row = row, kind = "Note", is_about_option = true,
         text = format.clean("no argument changed the runs of " .. row.program) })
+    end
+    if lists.contains(row.header.facts, header.BY_LINK)
+      and not lists.contains(compared.header.facts, header.BY_LINK)
+      and not has_own_latencies[rows_of.choice_id(row)] then
+      has_own_latencies[rows_of.choice_id(row)] = true
+      table.insert(all, { row = row, kind = "Note", is_about_option = true,
+        text = compared.choices.names[row] .. " has the latencies of its file, unlike other rows" })
     end
     if row.unused_topology then
       table.insert(all, { row = row, kind = "Warning", is_about_option = true,

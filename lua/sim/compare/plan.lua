@@ -18,6 +18,8 @@ local lists = require "sim.base.lists"
 local mix = require "sim.options.mix"
 local option_table = require "sim.options.table"
 local options = require "sim.options"
+local parser = require "sim.options.parser"
+local row_nodes = require "sim.compare.row_nodes"
 local sources = require "sim.nemesis.sources"
 local sweep = require "sim.compare.sweep"
 
@@ -39,9 +41,6 @@ local plan = {
 }
 
 local MAX_RUNS = 2000000
-
--- These changes to the options remove all faults from a run.
-local FAULT_FREE = sources.none()
 
 local function refuse(message, ...)
   failure.raise(format.clean(message:format(...)), failure.BAD_OPTIONS)
@@ -271,7 +270,7 @@ end
 local function combinations(forms, dimensions)
   local all = lists.map(forms, function(form)
     return { name = form.command, choice = form.command, condition = {},
-      setting = settings_of(form.swept, ""), changes = {} }
+      setting = settings_of(form.swept, ""), changes = {}, swept = form.swept }
   end)
   for _, values in ipairs(dimensions) do
     local longer = {}
@@ -283,7 +282,8 @@ local function combinations(forms, dimensions)
           choice = with_words(before.choice, value.choice or {}),
           condition = joined(before.condition, value.condition or {}),
           setting = joined(before.setting, value.setting),
-          changes = joined(before.changes, value.changes) }
+          changes = joined(before.changes, value.changes),
+          swept = followed(before.swept, value.words) }
       end
     end
     all = longer
@@ -291,21 +291,39 @@ local function combinations(forms, dimensions)
   return all
 end
 
--- If one run takes its nodes from a graph, this gives the other runs the same nodes, so
--- that the rows are comparable.
+-- Refuses a parameter that tells rows apart, if a later word of the command sets it again. The
+-- row would have the name of a value that never ran.
+---@param one table see `combinations`
+---@param args string[] the arguments that follow its command
+---@param has_rivals boolean whether there are other programs, whose own parameters name their rows
+local function check_overrides(one, args, has_rivals)
+  local own = assert(kinds.command_words(one.bin))
+  local words = followed(own, args)
+  for at, word in ipairs(own) do
+    local name = word:match("^([%a_][%w_]*)=")
+    local from = name and (lists.contains(one.swept, word) and at or has_rivals and #own)
+    local later = from and lists.find({ table.unpack(words, from + 1) }, function(other)
+      return other ~= word and other:match("^([^=]*)=") == name
+    end)
+    if later then
+      refuse("%s would replace %s. Give each script its %s once, as in --bin \"mine.lua %s\"",
+        later, word, name, later)
+    end
+  end
+end
+
+-- If --faults or --mix mentions n0, the nodes of that run are numbered from n0. This gives the runs
+-- without that option the same nodes.
 ---@param runs sim.Description[]
 ---@return sim.Description[]
-local function with_same_nodes(runs)
-  local function has_nodes(run)
-    return run.given.nodes or run.given["node-count"]
-  end
-  local named = lists.find(runs, function(run) return not run.engine.server and has_nodes(run) end)
-  if not named then
-    return runs
-  end
-  local nodes = named.given.nodes and { nodes = named.nodes } or { ["node-count"] = #named.nodes }
+local function with_same_count(runs)
+  local counted = lists.find(runs, function(run)
+    return not run.engine.server and run.given["node-count"]
+  end)
   return lists.map(runs, function(run)
-    return has_nodes(run) and run or description.vary(run, nodes)
+    local has_nodes = run.given.nodes or run.given["node-count"]
+    return counted and not has_nodes and description.vary(run, { ["node-count"] = #counted.nodes })
+      or run
   end)
 end
 
@@ -327,20 +345,21 @@ local function use_challenge(task, runs, asked)
   end
 end
 
---- Plans a comparison. Raises a failure if one of its runs cannot run.
 ---@param opts sim.CommandLine
----@return table[] rows # the rows, still without their results; see sim.compare.Row
----@return sim.Description[] runs # two runs for each row: its own, and one with further faults
----@return string[] swept # the names of the options that differ between rows
----@return string[] args # the script's arguments that are the same in all rows
-function plan.make(opts)
-  local rows, runs, topologies = {}, {}, opts.several.topology
-  local faulty = sources.is_given(opts.run) and {} or { nemesis = faults.of_maelstrom }
-  -- The faults of a challenge such as 3c are part of it, so its figures are those under them.
-  local plain = sources.is_named(opts.typed) and FAULT_FREE or {}
+---@return boolean
+local function has_chosen_nodes(opts)
+  return (opts.asked.nodes or opts.asked["node-count"] or opts.run.live) ~= nil
+end
+
+-- Lists the rows, each with its run, before any program is located.
+---@param opts sim.CommandLine
+---@return sim.compare.Planned[]
+---@return string[] swept
+---@return string[] args
+local function list_rows(opts)
+  local planned, topologies, base = {}, opts.several.topology, opts.run
   local dimensions, args, swept = dimensions_of(opts)
-  local asked, base = assert(opts.asked), opts.run
-  if not (asked.nodes or asked["node-count"]) then
+  if not has_chosen_nodes(opts) then
     -- The nodes may have come from the graph of the first row, and other rows have other graphs.
     base = description.vary(base, { nodes = false, ["node-count"] = false })
   end
@@ -355,24 +374,58 @@ function plan.make(opts)
   check_count(count)
   for i, bin in ipairs(opts.several.bin) do
     for _, one in ipairs(combinations(forms[i], dimensions)) do
+      check_overrides(one, args, opts.several.bin[2] ~= nil)
       for _, topology in ipairs(topologies[1] and topologies or { opts.run.topology }) do
-        interrupts.raise_if_pending()
-        rows[#rows + 1] = { script = one.name, topology = topology, unmixed = one.unmixed,
-          choice = one.choice, condition = one.condition, program = bin, place = #rows + 1,
-          setting = next(one.setting) and one.setting or nil }
-        local run = description.vary(base, joined(one.changes, { args = args,
-          bin = kinds.command_words(one.bin), topology = topologies[1] and topology or false }))
-        for _, changes in ipairs({ plain, faulty }) do
-          runs[#runs + 1] = options.resolve(description.vary(run, changes))
-        end
+        table.insert(planned, {
+          row = { script = one.name, topology = topology, unmixed = one.unmixed,
+            choice = one.choice, condition = one.condition, program = bin,
+            setting = next(one.setting) and one.setting or nil },
+          run = description.vary(base, joined(one.changes, { args = args,
+            bin = kinds.command_words(one.bin), topology = topologies[1] and topology or false })),
+        })
       end
     end
   end
-  runs = with_same_nodes(runs)
+  return planned, swept, args
+end
+
+--- Returns the nodes of the first row whose graph names any. The parser checks a single run, whose
+--- --faults may name such a node.
+---@param opts sim.CommandLine
+---@return sim.Changes?
+function plan.first_nodes(opts)
+  return row_nodes.first((list_rows(opts)))
+end
+
+--- Plans a comparison. Raises a failure if one of its runs cannot run.
+---@param opts sim.CommandLine
+---@return table[] rows # the rows, still without their results; see sim.compare.Row
+---@return sim.Description[] runs # two runs for each row: its own, and one with further faults
+---@return string[] swept # the names of the options that differ between rows
+---@return string[] args # the script's arguments that are the same in all rows
+---@return string[] warnings # about the options of the rows
+function plan.make(opts)
+  local faulty = sources.is_given(opts.run) and {} or { nemesis = faults.of_maelstrom }
+  -- The faults of a challenge such as 3c are part of it, so its figures are those under them. A
+  -- fault that restarts nodes gives them a disk, which the runs without it must not inherit.
+  local plain = sources.is_named(opts.typed) and sources.none({ disk = opts.asked.disk ~= nil })
+    or {}
+  local command = setmetatable({ typed = opts.typed, challenge = opts.challenge },
+    { __index = parser.RUN })
+  local planned, swept, args = list_rows(opts)
+  local rows, runs, warnings = {}, {}, {}
+  for place, one in ipairs(has_chosen_nodes(opts) and planned or row_nodes.assign(planned)) do
+    interrupts.raise_if_pending()
+    rows[place], one.row.place = one.row, place
+    local run, said = options.resolve(description.vary(one.run, plain), command)
+    lists.append(runs, { run, (options.resolve(description.vary(one.run, faulty))) })
+    lists.append(warnings, lists.filter(said, function(note) return note:find("^warning: ") end))
+  end
+  runs = with_same_count(runs)
   if opts.challenge then
     use_challenge(challenges.tasks[opts.challenge], runs, opts.run)
   end
-  return rows, runs, swept, args
+  return rows, runs, swept, args, lists.distinct(warnings)
 end
 
 return plan

@@ -3,7 +3,6 @@
 local batch = require "sim.batch"
 local challenges = require "sim.options.challenges"
 local check_idle_arguments = require "sim.compare.idle_arguments"
-local check_topology_argument = require "sim.run.topology_argument"
 local description = require "sim.options.description"
 local extension = require "sim.base.extension"
 local format = require "sim.base.format"
@@ -12,7 +11,6 @@ local labels = require "sim.compare.labels"
 local limits = require "sim.compare.limits"
 local lists = require "sim.base.lists"
 local nemesis = require "sim.nemesis"
-local options = require "sim.options"
 local parts = require "sim.store.parts"
 local plan = require "sim.compare.plan"
 local probe = require "sim.program.probe"
@@ -23,6 +21,7 @@ local sources = require "sim.nemesis.sources"
 local statistics = require "sim.compare.statistics"
 local sweep = require "sim.compare.sweep"
 local system = require "sim.base.system"
+local topology_argument = require "sim.run.topology_argument"
 local workloads = require "sim.workloads"
 
 ---@class (exact) sim.compare.Job one entry of the batch
@@ -134,7 +133,7 @@ end
 ---@param goal sim.compare.Goal
 ---@return sim.compare.Result
 function runs.compare(opts, goal)
-  local rows, planned, swept, args = plan.make(opts)
+  local rows, planned, swept, args, warnings = plan.make(opts)
   local source = opts.run.engine.is_script and system.read(opts.run.program.words[1]) or ""
   local notes = sweep.notes(opts.args, opts.parameter_count or 0, source)
   for _, bin in ipairs(opts.several.bin) do
@@ -144,10 +143,10 @@ function runs.compare(opts, goal)
   for _, note in ipairs(notes) do
     runs.say(note)
   end
+  local checked = {}
   for i, row in ipairs(rows) do
-    if i == 1 or row.program ~= rows[i - 1].program then
-      check_topology_argument(planned[2 * i - 1], opts)
-    end
+    checked[row.program] = checked[row.program] or {}
+    lists.append(warnings, topology_argument.check(planned[2 * i - 1], opts, checked[row.program]))
   end
   local jobs, each = jobs_of(opts, rows, planned)
   local function job_of(number)
@@ -164,7 +163,7 @@ function runs.compare(opts, goal)
     end,
     on_interrupt = function(so_far) report_failures(so_far, job_of) end })
   check_idle_arguments(outcomes, job_of, sources.is_given(opts.run))
-  warn(outcomes, lists.map(planned, options.unread_arguments), lists.append({}, opts.notes))
+  warn(outcomes, warnings, lists.append({}, opts.notes))
   limits.prefer_metrics(goal, function(name)
     return lists.find(outcomes, function(outcome) return (outcome.measures or {})[name] end)
   end)

@@ -24,7 +24,7 @@ local shared_facts = {}
 ---   since heavy loss can drive the messages of a later row off that graph
 ---@return string[]
 function shared_facts.of_run(row, run, outcome)
-  local facts = header.facts(run, outcome.workload, outcome.figures.spread)
+  local facts = header.facts(run, outcome.workload, outcome.figures)
   if row.condition["--rate"] then
     table.insert(facts, ("runs of %g s"):format(run.time_limit))
   end

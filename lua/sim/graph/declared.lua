@@ -16,6 +16,7 @@ local sources = require "sim.base.sources"
 ---@field name string? the name of a built-in graph
 ---@field nodes string[]? the nodes that the script's graph names, if that graph is a table
 ---@field files {name: string, script: string, node: string}[]
+---@field policy_files string[] the paths of the user's own policies
 ---@field is_own boolean? true if a script chooses its own graph, and ignores the topology message
 ---@field is_function boolean? true if a function in a script builds its graph
 ---@field is_replaced boolean? true if a message handler has replaced the chosen neighbours
@@ -30,6 +31,7 @@ local sources = require "sim.base.sources"
 ---@field declared sim.graph.Declared
 ---@field nodes string[]? the nodes that its graph names, if that graph is a table
 ---@field file sim.graph.NamedFile? its first graph file
+---@field paths string[] all its graph files, and the user's policies and modules that it has loaded
 
 ---@class sim.graph.Policy
 ---@field name string the policy in use
@@ -60,7 +62,7 @@ end
 ---@param statements {subject: string, value: string, node: string}[]
 ---@return sim.graph.Declared
 function declared.read(statements)
-  local found, values, unused = { files = {} }, {}, {}
+  local found, values, unused = { files = {}, policy_files = {} }, {}, {}
   for _, statement in ipairs(statements) do
     local file = statement.subject:match("^topology file (.*)")
     local option = statement.subject:match("^unused option (.*)")
@@ -69,6 +71,8 @@ function declared.read(statements)
       table.insert(unused, option)
     elseif file then
       table.insert(found.files, { name = file, script = statement.value, node = statement.node })
+    elseif statement.subject:find("^policy file ") then
+      table.insert(found.policy_files, statement.subject:match("^policy file (.*)"))
     elseif statement.subject == "topology" then
       found.name = statement.value
     elseif statement.subject == "topology nodes" then

@@ -70,6 +70,14 @@ local function is_graph(value)
     and (value[1] or value.links or value.edges or value.elements or value.graph) ~= nil
 end
 
+-- Whether a file under any name has the fields of a network in JSON.
+---@param text string
+---@return boolean
+local function has_regions(text)
+  local value = json.decode(user_text.decode(text) or "", true)
+  return type(value) == "table" and value.regions ~= nil
+end
+
 ---@param name string|table
 ---@return table
 local function load(name)
@@ -85,7 +93,7 @@ local function load(name)
     local ok
     ok, found = xpcall(sources.run, user_code.describe, name)
     failure.need(ok, tostring(found))
-  elseif name:lower():find("%.json$") then
+  elseif name:lower():find("%.json$") or has_regions(assert(text)) then
     found, why = json.decode(failure.need(user_text.decode(assert(text))), true)
     failure.need(found ~= nil, "not JSON: " .. tostring(why))
     found = is_graph(found) and from_graph(name) or found

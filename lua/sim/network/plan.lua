@@ -112,18 +112,28 @@ function Plan:lift(world)
   end
 end
 
+--- Whether a script's graph file has latencies. A mistake in that file is reported when the nodes
+--- get their graph.
+---@param file sim.graph.NamedFile
+---@param nodes string[]
+---@return boolean
+function plan.has_latencies(file, nodes)
+  local built = file.path and graph.is_edge_list(file.path)
+    and failure.catch(graph.build, file.path, nodes, 1)
+  return built and built.latencies[1] ~= nil or false
+end
+
 -- Returns the path of the script's graph file, if it has latencies and is not the wanted topology
--- already. A mistake in that file is reported when the nodes get their graph.
+-- already.
 ---@param wanted sim.network.Wanted
 ---@return string?
 local function file_with_latencies(wanted)
-  local path, topology = wanted.script_file and wanted.script_file.path, wanted.topology
-  if not (path and graph.is_edge_list(path))
-    or type(topology) == "string" and machine.stamp(path) == machine.stamp(topology) then
+  local file, topology = wanted.script_file, wanted.topology
+  if not (file and file.path)
+    or type(topology) == "string" and machine.stamp(file.path) == machine.stamp(topology) then
     return nil
   end
-  local built = failure.catch(graph.build, path, wanted.nodes, wanted.seed)
-  return built and built.latencies[1] and path
+  return plan.has_latencies(file, wanted.nodes) and file.path or nil
 end
 
 ---@param self sim.network.Plan

@@ -50,6 +50,7 @@ local sources = require "sim.nemesis.sources"
 ---@field latency_dist "constant"|"uniform"|"exponential"|"exact"
 ---@field client_latency number? milliseconds
 ---@field network string?
+---@field no_file_latencies boolean
 ---@field loss number? a probability
 ---@field head_of_line boolean
 ---@field max_line integer? bytes

@@ -5,6 +5,7 @@ local c_modules = require "sim.options.c_modules"
 local description = require "sim.options.description"
 local engines = require "sim.engines"
 local failure = require "sim.base.failure"
+local file_latencies = require "sim.options.file_latencies"
 local graph = require "sim.graph"
 local groups = require "sim.options.groups"
 local layouts = require "sim.options.layout"
@@ -17,6 +18,7 @@ local network = require "sim.network"
 local node_ids = require "sim.options.node_ids"
 local parser = require "sim.options.parser"
 local probe = require "sim.program.probe"
+local replaced_latencies = require "sim.options.replaced_latencies"
 local script_files = require "hearsay.internal.script_files"
 local scripts = require "sim.options.scripts"
 local spec_files = require "sim.program.spec_files"
@@ -51,18 +53,39 @@ local function has_named_nodes(opts)
   return not why
 end
 
+-- Returns the option that gives a run the nodes that its graphs name, if they name any.
+---@param opts sim.Description a description whose program has been located
+---@return sim.Changes?
+local function nodes_of_graphs(opts)
+  local ids = node_ids.of_graphs(opts.topology, scripts.graph(opts))
+  if ids and graph.nodes_option(ids) == "node-count" then
+    return { ["node-count"] = #ids }
+  end
+  return ids and { nodes = ids, ["node-count"] = false }
+end
+
+--- Finds the program of a run that has no nodes yet, and returns the option with the nodes that its
+--- graphs name. Returns false if a server file has chosen the nodes, and nil if nothing has.
+---@param opts sim.Description
+---@return sim.Changes|false|nil
+function options.own_nodes(opts)
+  local located, why = failure.catch(opts.mix and groups.locate or locate, opts, parser.RUN, {})
+  located = failure.need(located, why, failure.BAD_OPTIONS)
+  return not (located.given.nodes or located.given["node-count"]) and nodes_of_graphs(located)
+end
+
 -- Chooses the nodes of a run for which the user has not. They are those that a graph names. Failing
 -- that, they are numbered from n0 if an option such as --faults names n0. The default nodes are n1
 -- to n5, but --node-count begins at n0, and so do most examples.
 ---@param opts sim.Description a description whose program has been located
+---@param command sim.Command
 ---@param notes string[]
 ---@return sim.Description
-local function with_nodes(opts, notes)
-  local ids = node_ids.of_graphs(opts.topology, scripts.graph(opts))
-  if ids and graph.nodes_option(ids) == "node-count" then
-    return description.vary(opts, { ["node-count"] = #ids })
-  elseif ids then
-    return description.vary(opts, { nodes = ids, ["node-count"] = false })
+local function with_nodes(opts, command, notes)
+  local named = nodes_of_graphs(opts)
+    or command.shared_nodes and not has_named_nodes(opts) and command.shared_nodes()
+  if named then
+    return description.vary(opts, named)
   end
   local counted = description.vary(opts, { ["node-count"] = #opts.nodes })
   if has_named_nodes(opts) or not has_named_nodes(counted) then
@@ -94,13 +117,14 @@ local function resolve(opts, command, notes)
   local find = opts.mix and groups.locate or locate
   local located = find(opts, command, notes)
   if not (opts.given.nodes or opts.given["node-count"] or opts.live) then
-    located = with_nodes(located, notes)
+    located = with_nodes(located, command, notes)
   end
   lists.append(notes, { options.unread_arguments(located) })
   if located.engine.warning then
     table.insert(notes, "warning: " .. located.engine.warning)
   end
-  options.check(located)
+  located = file_latencies.for_challenge(located, opts, command)
+  lists.append(notes, replaced_latencies(options.check(located), command.typed or {}))
   local late = limits.late_fault(located)
   if late then
     table.insert(notes, "warning: --faults: " .. late)

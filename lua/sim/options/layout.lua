@@ -1,17 +1,16 @@
 --- The layout of a run: its network (see sim.network.plan), its groups, and the nodes that its
 --- scheduled faults affect. It follows from the options, the files that they name, and the seed.
 
-local challenges = require "sim.options.challenges"
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
 local faults = require "sim.nemesis.faults"
+local file_latencies = require "sim.options.file_latencies"
 local groups = require "sim.nemesis.groups"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local mixed = require "sim.options.groups"
 local nemesis = require "sim.nemesis"
 local plan = require "sim.network.plan"
-local scripts = require "sim.options.scripts"
 local workloads = require "sim.workloads"
 
 ---@class sim.Layout: sim.network.Plan
@@ -59,31 +58,12 @@ function Layout:scripts()
   end)
 end
 
--- Whether a run has the workload, node count and latency of a challenge. It compares those options
--- instead of looking for --challenge, because the printed command that repeats the run omits that
--- flag.
----@param opts sim.Description
----@return boolean
-local function is_challenge(opts)
-  for _, task in ipairs(challenges.all) do
-    local asked, given = challenges.describe(task).given, opts.given
-    if asked.workload == given.workload and tonumber(asked["node-count"]) == opts.node_count
-      and (not asked.latency or asked.latency == given.latency) then
-      return true
-    end
-  end
-  return false
-end
-
 ---@param opts sim.Description
 ---@return sim.network.Plan
 local function plan_of(opts)
-  local file = lists.map(mixed.all(opts), function(one)
-    return (scripts.graph(one) or {}).file
-  end)[1]
   return plan.new({ nodes = opts.nodes, seed = opts.seed, latency = opts.latency,
-    topology = opts.topology, network = opts.network, script_file = file,
-    keeps_latency = file and is_challenge(opts) })
+    topology = opts.topology, network = opts.network, script_file = file_latencies.file(opts),
+    keeps_latency = opts.no_file_latencies })
 end
 
 --- Reads the files that the options name, as they are now, and finds the nodes of each fault.

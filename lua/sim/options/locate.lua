@@ -111,7 +111,8 @@ return function(opts, command, notes)
     local is_ours = not is_host and path:find("%.lua$") and machine.stamp(path) == 0
     located.words = { is_ours and worlds.find_script(opts.bin[1]) or path,
       table.unpack(words, 2, last) }
-    located.script = file and { file, table.unpack(words, place + 1) } or nil
+    local source = file or require("sim.program.launch").is_our_script(path) and path
+    located.script = source and { source, table.unpack(words, place + 1) } or nil
     if file and not (opts.real_time or command.in_virtual_time) then
       command = setmetatable({ prefers_virtual_time = true }, { __index = command })
     end

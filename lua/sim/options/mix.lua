@@ -53,7 +53,9 @@ local function parse_part(text)
   if not words then
     return nil, hint
   elseif not who:find("%%") then
-    part.names = lists.matches(who, "[^+,%s]+")
+    part.names = lists.map(lists.matches(who, "[^+,]+"), function(name)
+      return name:match("^%s*(.*%S)")
+    end)
     return part.names[1] and part, EXPECTED
   end
   part.share = who:find("%%$") and kinds.share(who)
@@ -109,7 +111,15 @@ local function nodes_named(name, ids, net)
   local found = lists.filter(ids, function(id)
     return id == name or net and net.region_of[id] == name
   end)
-  if not found[1] then
+  local words = lists.matches(name, "%S+")
+  if not found[1] and net and lists.contains(net.regions, name) then
+    failure.raise(("no node is in the region %s, since there are %s for %s"):format(name,
+      format.count(#ids, "node"), format.count(#net.regions, "region")))
+  elseif not found[1] and words[2] then -- spaces may also separate names
+    for _, word in ipairs(words) do
+      lists.append(found, nodes_named(word, ids, net))
+    end
+  elseif not found[1] then
     local hint = tonumber(name) and "a percentage needs a percent sign, as in 20%"
       or format.cut(kinds.suggest(name, lists.append(lists.append({}, ids),
         net and net.regions or {})), 80)

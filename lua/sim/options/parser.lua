@@ -33,6 +33,11 @@ local workloads = require "sim.workloads"
 ---@field first_program? fun(text: string): string returns a program with the first value of each
 ---   list or range among its own parameters
 ---@field graphs_in? fun(text: string, steps: integer): string[] expands a list or a range of graphs
+---@field nodes_of_runs? fun(opts: sim.CommandLine): sim.Changes? returns the nodes that a graph of
+---   one of its runs names, and that its other runs get too
+---@field shared_nodes? fun(): sim.Changes? the same, for the command line that is being read
+---@field challenge string? the value of --challenge on that line
+---@field typed string[]? the names of the options that the user typed on that line
 ---@field shortcut? fun(args: string[]): integer? called before the arguments are parsed. If it
 ---   returns an exit status, the command is done
 ---@field in_virtual_time boolean?

@@ -19,7 +19,7 @@ function scripts.words(opts)
     return command
   end
   for at, word in ipairs(opts.program.script and command or {}) do
-    if word:find("%.lua$") then -- the words before it start the process
+    if word:find("%.lua$") or word == opts.program.script[1] then -- earlier words start it
       return { opts.program.script[1], table.unpack(command, at + 1) }
     end
   end

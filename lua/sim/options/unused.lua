@@ -9,7 +9,6 @@ local extension = require "sim.base.extension"
 local format = require "sim.base.format"
 local graph = require "sim.graph"
 local lists = require "sim.base.lists"
-local network = require "sim.network"
 local sorted = require "hearsay.sorted"
 local sources = require "sim.nemesis.sources"
 local workload_of = require "sim.options.workload_of"
@@ -137,20 +136,6 @@ function unused.warning(flags, why)
     flags[2] and "have" or "has", why))
 end
 
--- Warns if the latencies of --network replace --latency between nodes. The warning does not call
--- --latency unused, because it still applies to services such as lin-kv, which the nodes may call.
----@param opts sim.CommandLine
----@return string?
-local function replaced_latency(opts)
-  local run = opts.run
-  if opts.merge or not (run and run.network and lists.contains(opts.typed, "latency")) then
-    return nil
-  end
-  return network.build(run.network, run.nodes).latencies[1]
-    and format.clean(("warning: --network %s sets the latencies between nodes, so --latency "
-      .. "applies only to services such as lin-kv"):format(run.network))
-end
-
 --- The warnings about a command line, once its program has been found.
 ---@param opts sim.CommandLine
 ---@param command sim.Command
@@ -163,10 +148,9 @@ function unused.of(opts, command)
       lists.add(flags_of, why, "--" .. name)
     end
   end
-  local warnings = lists.map(sorted.keys(flags_of), function(why)
+  return lists.map(sorted.keys(flags_of), function(why)
     return unused.warning(flags_of[why], why)
   end)
-  return lists.append(warnings, { replaced_latency(opts) })
 end
 
 return unused

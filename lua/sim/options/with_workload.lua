@@ -21,6 +21,16 @@ local function handled_types(script)
   return list and lists.matches(list, " ?([^,]+)"), why or "name the workload with -w"
 end
 
+-- Returns the words that may name the workload. A script's parameters do not, and neither does a
+-- graph or a file in the parameters of another program: ./c5.csv is no hint of challenge 5.
+---@param opts sim.Description
+---@return string
+local function title_of(opts)
+  return (description.title(opts):gsub(" ([%a_][%w_]*)=(%S*)", function(name, value)
+    return (opts.program.script or name == "topology" or value:find("[./]")) and "" or nil
+  end))
+end
+
 ---@param opts sim.Description a description whose program has been located
 ---@param notes string[] the notes for the user, to which a guess from the program's name is added
 ---@return sim.Description
@@ -28,7 +38,7 @@ return function(opts, notes)
   if opts.workload then
     return opts
   end
-  local name = description.title(opts):gsub("/src/main%.%a+", ""):match("[^/]*/?[^/]*/*$")
+  local name = title_of(opts):gsub("/src/main%.%a+", ""):match("[^/]*/?[^/]*/*$")
   local first, second = table.unpack(names.readings(name))
   if first then
     table.insert(notes, ("taking -w %s from the program's name; %s"):format(first.workload,

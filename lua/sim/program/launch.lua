@@ -23,6 +23,13 @@ function launch.first_line(path)
   return (file and file:read(HEAD) or ""):match("^[^\n]*")
 end
 
+--- Whether a file has the #! line of a Lua script, which makes it one under any name.
+---@param path string
+---@return boolean
+function launch.is_our_script(path)
+  return launch.first_line(path):find("^#!.* hearsay node$") ~= nil
+end
+
 local function refuse(text, path, ...)
   failure.raise(text:gsub("FILE", "%%s", 1):format(kinds.quote(path), ...))
 end
@@ -92,7 +99,7 @@ end
 ---@return string[] words # the command, whose last argument is the file
 ---@return string? note # a remark about the file for the user
 function launch.command(path)
-  if path:find("^<hearsay>/") or launch.first_line(path):find("^#!.* hearsay node$") then
+  if path:find("^<hearsay>/") or launch.is_our_script(path) then
     return lists.append(ours.words("node"), { path }) -- hearsay need not be in PATH
   end
   local line, quoted = launch.first_line(path), kinds.quote(path)

@@ -10,6 +10,7 @@ local worlds = require "hearsay.world"
 ---@field fields table<string, table<string, string>> the declared fields of each type that clients
 ---   may send
 ---@field graphs sim.graph.Declared
+---@field modules string[] the paths of the user's modules that it has loaded
 
 ---@param words string[] the script and its arguments
 ---@param limits string[]? the --max options of ./node and their values
@@ -26,6 +27,6 @@ return function(words, limits, has_disk)
   if not (is_possible and has_started) then -- the real run will report the error
     return nil, is_possible and { why = why, missing = select(2, world:modules()) } or nil
   end
-  return { types = world:types("n0"), graphs = declared.of(world),
+  return { types = world:types("n0"), graphs = declared.of(world), modules = (world:modules()),
     fields = json.decode(world:ask_library("n0", "fields") or "{}") }
 end

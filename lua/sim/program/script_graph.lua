@@ -36,7 +36,11 @@ return function(words, how)
   if not found then
     return nil
   end
-  local file = found.files[1]
-  return { declared = found, nodes = found.nodes, file = file and { name = file.name,
-    path = failure.catch(graphs.find, file.name, file.script, sources.read) } }
+  local files = lists.map(found.files, function(file)
+    return { name = file.name,
+      path = failure.catch(graphs.find, file.name, file.script, sources.read) }
+  end)
+  local paths = lists.map(files, function(file) return file.path and (graphs.split(file.path)) end)
+  return { declared = found, nodes = found.nodes, file = files[1],
+    paths = lists.append(lists.append(paths, found.policy_files), probed and probed.modules or {}) }
 end

@@ -6,6 +6,7 @@ local faults = require "sim.nemesis.faults"
 local find_graph_mistake = require "sim.diagnosis.graphs"
 local format = require "sim.base.format"
 local graphs = require "hearsay.internal.graph"
+local hidden_scripts = require "sim.run.hidden_scripts"
 local lists = require "sim.base.lists"
 local script_graph = require "sim.program.script_graph"
 local scripts = require "sim.options.scripts"
@@ -93,7 +94,12 @@ end
 ---@param used string
 local function warn(run, given, used)
   local advice = "Do the nodes ignore the topology message?"
-  if own_topology.chosen(run) then
+  local argument = lists.find(scripts.words(run.opts) or {}, function(word)
+    return word:find("^topology=") and word ~= "topology=given"
+  end)
+  if own_topology.chosen(run) and argument and not run.opts.mix then
+    advice = ("The argument %s takes precedence"):format(argument)
+  elseif own_topology.chosen(run) then
     advice = "The script chooses its own topology; " .. (takes_argument(run.opts, given)
       and ("write topology=%s in place of the option"):format(given) or 'set that to "given"')
   end
@@ -156,7 +162,8 @@ end
 ---@param run sim.Run
 ---@return string[]
 function own_topology.notes(run)
-  local kinds = { own_topology.IGNORED, own_topology.LATENCIES, "node warnings" }
+  local kinds = { own_topology.IGNORED, own_topology.LATENCIES, hidden_scripts.KIND,
+    "node warnings" }
   local notes, policy = lists.map(run.warnings, function(warning)
     return lists.contains(kinds, warning.kind)
       and ("warning: %s: %s"):format(warning.node, warning.text) or nil

@@ -64,7 +64,7 @@ local function figures_of(built)
     valid = built["valid?"], servers = built.net.servers["msgs-per-op"] or 0,
     all = built.net.all["msgs-per-op"] or 0, ok = built.availability["ok-fraction"],
     median = points["0.5"], high = points["0.99"], most = points["1"], unit = unit,
-    spread = built.spread,
+    spread = built.spread, ["has-link-latencies"] = built["has-link-latencies"],
     is_empty = built.stats["ok-count"] == 0 or nil,
   }
 end
@@ -225,6 +225,7 @@ function results.build(run, checked)
   run.decision = decide(run.findings, policy.of(run))
   built.net = describe_net(run.counts, #run.history)
   built.spread, built.groups = run.spread, run.groups
+  built["has-link-latencies"] = run.has_link_latencies
   built.measures = measures.with_checker(run.measures,
     extension.is_file(run.workload) and built.workload or nil)
   built.perf = { ["valid?"] = true, latencies = stats.latencies(frozen.original(run.history)) }

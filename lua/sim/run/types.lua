@@ -152,6 +152,7 @@
 ---@field start_us integer when the load began, on the world's clock
 ---@field duration_us integer
 ---@field spread table? how the values of broadcast and sets really spread, see sim.spread
+---@field has_link_latencies true? whether a graph file has set the latencies of links
 ---@field picture table? the data for drawing the cluster and the spread of its values
 ---@field measures table<string, sim.Measure>? summaries of the numbers that the nodes and the
 ---   workload's census recorded

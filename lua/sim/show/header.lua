@@ -13,7 +13,10 @@ local workloads = require "sim.workloads"
 ---@field program string
 ---@field remark string the text at the right edge, such as "seed 1"
 
-local header = {}
+local header = {
+  --- The fact of a run in which a graph file sets the latencies of links.
+  BY_LINK = "latencies by link",
+}
 
 local SHAPES = { "ring", "star", "line", "grid" } -- graphs whose names are ordinary nouns
 
@@ -48,18 +51,32 @@ local function latency_fact(opts)
     opts.latency_dist == "constant" and "" or opts.latency_dist .. " ")
 end
 
+--- Whether a graph file has set the latencies of a run's links. Runs that releases up to 0.18.0
+--- have stored say so only in their `spread`.
+---@param results table the run's results, or their figures
+---@return boolean
+function header.has_link_latencies(results)
+  return (results["has-link-latencies"] or (results.spread or {})["has-link-latencies"]) == true
+end
+
 --- Returns the conditions of a run, each as a short phrase. The faults come last.
 ---@param opts sim.Description
 ---@param workload string
----@param figures table? the `spread` of the run's results, which names the graph that was used
+---@param results table the run's results or their figures, whose `spread` names the graph in use
 ---@return string[]
-function header.facts(opts, workload, figures)
-  local facts, graph = { format.count(opts.node_count, "node") }, graph_of(opts, figures)
+function header.facts(opts, workload, results)
+  local facts, graph = { format.count(opts.node_count, "node") }, graph_of(opts, results.spread)
   if workloads.get(workload).has_topology and opts.node_count > 1 then
     table.insert(facts, graph == "total" and "fully connected" or graph)
   end
   table.insert(facts, load_fact(opts))
-  table.insert(facts, spread.network(opts, figures) or latency_fact(opts))
+  local is_by_link = header.has_link_latencies(results)
+  if opts.network or not is_by_link then
+    table.insert(facts, opts.network and "network " .. opts.network or latency_fact(opts))
+  end
+  if is_by_link then
+    table.insert(facts, header.BY_LINK)
+  end
   if opts.payload then
     table.insert(facts, "values of " .. spread.bytes(opts.payload))
   end
@@ -146,7 +163,7 @@ end
 function header.add(page, run, max_rows)
   local seed = ("seed %d"):format(run.results.seed)
   header.add_facts(page, { workload = run.workload, program = run.script, remark = seed },
-    header.facts(run.opts, run.workload, run.results.spread), max_rows)
+    header.facts(run.opts, run.workload, run.results), max_rows)
   page:paragraph(header.policy(run) or "", { color = "dim", max_rows = max_rows })
   page:rule()
 end

@@ -156,8 +156,9 @@ function next_step.of(kind, opts, where)
   elseif kind == "watch" then
     return step_of("To run it again whenever you save", printer.shell_words(opts, form("watch")))
   elseif kind == "virtual time" then
+    local is_default = opts.program.script and opts.program.script[1]:find("%.lua$")
     local virtual = description.vary(opts,
-      { ["real-time"] = false, ["virtual-time"] = not opts.program.script })
+      { ["real-time"] = false, ["virtual-time"] = not is_default })
     return step_of("To wait until the result is final", printer.shell_words(virtual, form("test")))
   elseif kind == "inside" then
     return next_step.look_inside(opts, where.store)

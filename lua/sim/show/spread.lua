@@ -22,17 +22,6 @@ function shown.bytes(bytes)
   return ("%." .. digits .. "f %s"):format(bytes, units[at])
 end
 
---- Names the network of a run. Returns nil for Maelstrom's plain network.
----@param opts table see sim.options.table
----@param spread? table
----@return string?
-function shown.network(opts, spread)
-  if opts.network then
-    return "network " .. opts.network
-  end
-  return spread and spread["has-link-latencies"] and "latencies by link" or nil
-end
-
 ---@param label string
 ---@param quantiles? table<string, number>
 ---@return string[]

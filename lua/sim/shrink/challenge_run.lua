@@ -19,7 +19,7 @@ local MAX_OPERATIONS = 5000 -- limits the load, unless Maelstrom cannot produce 
 -- These options carry over from the shrunk run. They select the program and the checks, not the
 -- load.
 local KEPT = { "workload", "consistency-models", "strict", "no-strict", "converge", "no-sandbox",
-  "bin" }
+  "no-file-latencies", "bin" }
 
 -- Returns the challenge to try for a workload: its last one with faults, or else its last one. A
 -- single-node script gets the workload's single-node challenge, if there is one.

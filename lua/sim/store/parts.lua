@@ -6,12 +6,15 @@
 ---
 --- `"format": 2, "script-hash": "8c1f..", "options": ["--rate 20"], "seed-ranges": [[1, 1000]]`
 ---
+--- If the runs read further files, such as a graph, it also has `file-hashes`.
+---
 --- sim.store.part_migration converts older parts. Some of them have no label, so we cannot check
 --- that they belong together.
 
 local build = require "sim.program.build"
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
+local file_hashes = require "sim.store.file_hashes"
 local format = require "sim.base.format"
 local graph = require "sim.graph"
 local groups = require "sim.options.groups"
@@ -35,7 +38,7 @@ local LABELLED = { "bin", "seed" }
 local LABEL = schema.object({
   ["script-hash"] = schema.text, options = schema.list(schema.text),
   ["seed-ranges"] = schema.list(schema.tuple(schema.integer, schema.integer)),
-}, nil, schema.any)
+}, { ["file-hashes"] = schema.map(schema.text) }, schema.any)
 
 ---@class sim.Part
 ---@field path string the file that the part came from
@@ -45,25 +48,6 @@ local parts = {}
 
 local function refuse(message, ...)
   failure.raise(format.clean(message:format(...)))
-end
-
-local FNV_PRIME = 0x100000001b3
-local BLOCK = 4096 -- bytes; a call for each byte of an executable would take seconds
-
--- Hashes the contents of files with FNV-1a. Their names are left out, since those may differ
--- between machines.
-local function hash_files(paths)
-  local hash = 0xcbf29ce484222325
-  for _, path in ipairs(paths) do
-    local content = system.read(path) or path
-    for at = 1, #content, BLOCK do
-      local bytes = { content:byte(at, at + BLOCK - 1) }
-      for i = 1, #bytes do
-        hash = (hash ~ bytes[i]) * FNV_PRIME
-      end
-    end
-  end
-  return ("%016x"):format(hash)
 end
 
 -- Lists the files that determine a run: the script or the program's sources, and the Lua, topology
@@ -89,6 +73,16 @@ local function files_of(opts, given)
   return files
 end
 
+--- Returns an option as a label lists it, such as "--rate 20".
+---@param name string
+---@param text string|true
+---@return string
+function parts.option_entry(name, text)
+  local number = text ~= true and tonumber(text)
+  local shown = number and ("%.17g"):format(number) or text ~= true and kinds.quote(text)
+  return "--" .. name .. (shown and " " .. shown or "")
+end
+
 --- Adds to a part the label that says what ran: the script's hash, the options and the seeds.
 ---@param data table the figures
 ---@param command "explore"|"compare"
@@ -106,16 +100,15 @@ function parts.label(data, command, line, opts, count, apart)
     local text = given[name]
     local is_apart = lists.contains(LABELLED, name) or lists.contains(apart or {}, name)
     if not (line.is_neutral[name] or is_apart) then
-      local number = text ~= true and tonumber(text)
-      local shown = number and ("%.17g"):format(number) or text ~= true and kinds.quote(text)
-      words[#words + 1] = "--" .. name .. (shown and " " .. shown or "")
+      words[#words + 1] = parts.option_entry(name, text)
     end
   end
   lists.append(words, lists.contains(apart or {}, "--") and opts.args
     or { table.unpack(description.command(opts), 2) })
   lists.append(words, opts.program.limits or {})
   data.format, data.options = FORMATS[command], words
-  data["script-hash"] = hash_files(files_of(opts, given))
+  data["script-hash"] = file_hashes.of_files(files_of(opts, given))
+  data["file-hashes"] = file_hashes.of_run(opts)
   data["seed-ranges"] = json.array({ count > 0 and { opts.seed, opts.seed + count - 1 } or nil })
 end
 
@@ -125,6 +118,14 @@ end
 ---@return string?
 local function option_of(word)
   return word:match("^%-%-([%l-]+)")
+end
+
+--- Returns the entry of an option in a part's label, if the part ran with that option.
+---@param data table
+---@param name string
+---@return string?
+function parts.entry(data, name)
+  return lists.find(data.options or {}, function(word) return option_of(word) == name end)
 end
 
 --- Whether a part ran with an option that selects faults, such as --nemesis.
@@ -240,6 +241,7 @@ end
 ---@param list sim.Part[]
 function parts.join(sum, list)
   local labelled = lists.filter(list, function(part) return part.data.format end)
+  local hashes = file_hashes.join(labelled)
   for _, part in ipairs(labelled) do
     if part.data["script-hash"] ~= labelled[1].data["script-hash"] then
       refuse("%s and %s ran different scripts, or different versions of one", labelled[1].path,
@@ -251,7 +253,7 @@ function parts.join(sum, list)
   local ranges = join_ranges(list)
   local label = #labelled == #list and list[1].data or {}
   sum.format, sum["script-hash"], sum.options = label.format, label["script-hash"], label.options
-  sum["seed-ranges"] = label.format and ranges
+  sum["seed-ranges"], sum["file-hashes"] = label.format and ranges, label.format and hashes
 end
 
 return parts

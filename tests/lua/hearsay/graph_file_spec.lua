@@ -372,3 +372,18 @@ describe("a graph file", function()
     assert.equal(3, #graph_file.parse("a", "from to\na b\nb c\n", 3).nodes)
   end)
 end)
+
+describe("a link with several latencies", function()
+  reads("a.dot", {
+    { "graph { edge [latency=100]; a--b; b--c [rtt=10] }", "a~b:100 b~c:5" },
+    { 'graph { edge [latency=100]; a--b ["max latency"=900] }', "a~b:100" },
+    { "graph { a--b [latency=5]; a--b [latency=50]; b--c [latency=9] }", "a~b:50 b~c:9",
+      "9 to 50 ms; a repeated link has its last latency, such as 50 ms from a to b" },
+  })
+  reads("a.graphml", {
+    { [[<graphml><key id="l" for="edge" attr.name="latency"><default>7</default></key>
+      <key id="r" for="edge" attr.name="rtt"/><graph><node id="a"/><node id="b"/><node id="c"/>
+      <edge source="a" target="b"><data key="r">100</data></edge><edge source="b" target="c"/>
+      </graph></graphml>]], "a~b:50 b~c:7" },
+  })
+end)

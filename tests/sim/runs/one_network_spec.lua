@@ -39,6 +39,39 @@ describe("a script's graph file", function()
     end)
   end
 
+  it("keeps them with the workload and the nodes of a challenge", function()
+    sh:write("c5.csv", "source,target,latency\n0,1,200\n1,2,200\n2,3,200\n3,4,200\n")
+    for _, more in ipairs({ "-w broadcast", "-w broadcast --node-count 5", MODES[#MODES] }) do
+      local results = run("gossip.lua policy=flood topology=./c5.csv " .. more .. ONE_VALUE)
+      assert.is_true(results.spread["all-ms"]["1"] >= 800)
+    end
+  end)
+
+  it("does so for a script whose name lacks .lua", function()
+    sh:write("bare", "#!/usr/bin/env -S hearsay node\n" .. sh:read("gossip.lua"))
+    check("./bare policy=flood topology=./links.csv")
+  end)
+
+  it("warns if a wrapper hides the script from the run", function()
+    sh:write("wrap.sh",
+      ('#!/bin/sh\nexec %s/node %s "$@"\n'):format(sh.root, sh:path("gossip.lua")))
+    local function warning(words)
+      return json.encode(run("./wrap.sh -w broadcast --node-count 3 " .. words).warnings)
+    end
+    assert.matches("its latencies do not apply", warning("-- topology=./links.csv"))
+    sh:write("near.lua",
+      'local node = require "hearsay"\nnode.on_init(function() node.region() end)\n'
+      .. sh:read("gossip.lua"))
+    sh:write("wrap.sh", (sh:read("wrap.sh"):gsub("gossip%.lua", "near.lua")))
+    assert.matches("do not learn their regions", warning("--network sites.csv"))
+  end)
+
+  it("is refused if a group of --mix has other latencies", function()
+    sh:write("fast.csv", "source,target,latency\na,b,4\nb,c,4\n")
+    assert.matches("both have latencies",
+      sim("test gossip.lua topology=./links.csv --mix a:topology=./fast.csv").err)
+  end)
+
   it("does so if the script cannot load in the sandbox", function()
     sh:write("opens.lua", 'assert(io.open("/dev/null")):close()\n'
       .. experiments.script('{ policy = "flood", topology = "./links.csv" }'))
@@ -67,6 +100,28 @@ describe("a script's graph file", function()
   end)
 end)
 
+describe("latencies from several sources", function()
+  it("are named in the header, for any workload", function()
+    assert.matches("latencies by link",
+      sim("test challenges/echo_1.lua --topology links.csv" .. BRIEF).out)
+    local ran = sim("test gossip.lua topology=./links.csv --network sites.csv" .. BRIEF)
+    assert.matches("network sites.csv.-latencies by link", ran.out)
+    assert.matches("in place of those of --network sites.csv", ran.err, 1, true)
+  end)
+
+  it("get a warning if they replace an option", function()
+    assert.matches("so --latency applies only to nodes without a link",
+      sim("test gossip.lua topology=./links.csv --latency 5" .. BRIEF).err, 1, true)
+    assert.matches("so --latency-dist applies only to services",
+      sim("test gossip.lua --network sites.csv --latency-dist uniform" .. BRIEF).err, 1, true)
+    assert.matches("so --latency applies only to services",
+      sim("console gossip.lua --network sites.csv --latency 5", "").err, 1, true)
+    sh:write("gap.csv", "source,target,latency\na,b,4\nb,c,\n")
+    assert.not_matches("warning",
+      sim("test gossip.lua topology=./gap.csv --latency 5" .. BRIEF).err)
+  end)
+end)
+
 describe("--network", function()
   local function build(name)
     return failure.catch(network.build, sh:path(name), { "n0", "n1" })
@@ -76,6 +131,19 @@ describe("--network", function()
     assert.same(assert(build("sites.json")), build("sites.csv"))
     assert.equal(run("gossip.lua --network sites.json").fingerprint,
       assert(run("gossip.lua --network sites.csv").fingerprint))
+  end)
+
+  it("reads JSON under any name", function()
+    sh:write("sites.cfg", sh:read("sites.json"))
+    assert.same(assert(build("sites.json")), build("sites.cfg"))
+  end)
+
+  it("lets --mix name a region with a space, and says if a region is empty", function()
+    sh:write("south.csv", "source,target,latency\nSao Paulo,Lima,5\nLima,Quito,5\n")
+    local WORDS = "test gossip.lua --network south.csv --node-count 2" .. BRIEF
+    assert.matches("Sao Paulo with window=0.1", sim(WORDS .. '--mix "Sao Paulo:window=0.1"').out)
+    assert.matches("n0 n1 with window=0.1", sim(WORDS .. '--mix "n0 n1:window=0.1"').out)
+    assert.matches("no node is in the region Quito", sim(WORDS .. "--mix Quito:window=1").err)
   end)
 
   it("routes between the regions that have no link", function()
@@ -174,6 +242,42 @@ describe("the argument topology=", function()
       true)
     sh:write("other.lua", experiments.script('{ policy = "flood" }'))
     assert.matches("use the option --topology", sim("test other.lua topology=line").err, 1, true)
+  end)
+
+  it("is checked in a challenge, in a group of --mix, and in the console", function()
+    assert.matches("deaf.lua does not take topology=",
+      refusal("challenge 3b deaf.lua topology=line"))
+    for _, command in ipairs({ "test", "compare" }) do
+      assert.matches("Remove it from --mix",
+        refusal(command .. " deaf.lua --mix 100%:topology=line"), 1, true)
+    end
+    assert.matches("does not take topology=", sim("console deaf.lua topology=line", "").err)
+    assert.matches("the topology line has no effect",
+      sim("console gossip.lua --topology line", "").err)
+    assert.equal("", sim("console gossip.lua topology=given --topology line", "").err)
+  end)
+
+  it("gets a warning if the links differ from run to run #full", function()
+    sh:write("wanders.lua", ([[
+      local node, _ = require "hearsay", ...
+      local peer
+      node.on_init(function()
+        if node.id == "n0" then
+          local runs <close> = assert(io.open(%q, "a"))
+          peer = node.peers[runs:write("x"):seek("end") %% #node.peers + 1]
+        end
+      end)
+      node.on("topology", function() return { type = "topology_ok" } end)
+      node.on("value", function() end)
+      node.on("broadcast", function(msg)
+        if peer then node.send(peer, { type = "value", value = msg.body.message }) end
+        return { type = "broadcast_ok" }
+      end)
+      node.on("read", function()
+        return { type = "read_ok", messages = require("hearsay.json").array() }
+      end)]]):format(sh:path("runs")))
+    assert.matches("cannot check whether wanders.lua.* takes topology=",
+      sim("test wanders.lua topology=line -w broadcast --real-time" .. BRIEF).err)
   end)
 
   it("is refused for another program, also beside a script, unless it takes it #full", function()

@@ -19,7 +19,8 @@ local tokenize = require "hearsay.internal.graph_file.dot_tokens"
 ---@field from string
 ---@field to string
 ---@field line integer
----@field attributes table<string, string>
+---@field attributes table<string, string> its own
+---@field defaults table<string, string> those of `edge [..]` where it was first named
 
 ---@class hearsay.graph_file.DotParser
 ---@field graph hearsay.graph_file.Links
@@ -91,7 +92,7 @@ function Parser:add_edge(scope, from, to, line, attributes)
   end
   local edge = self.by_key[key]
   if not edge then
-    edge = { from = from, to = to, line = line, attributes = defaults_of(scope) }
+    edge = { from = from, to = to, line = line, attributes = {}, defaults = defaults_of(scope) }
     table.insert(self.edges, edge)
     if key then
       self.by_key[key] = edge
@@ -212,7 +213,8 @@ return function(text, graph)
     end
   end
   for _, edge in ipairs(self.edges) do
-    take_label(edge.attributes)
-    graph:link_with(edge.from, edge.to, edge.line, edge.attributes)
+    local attributes = latencies.with_defaults(edge.attributes, edge.defaults)
+    take_label(attributes)
+    graph:link_with(edge.from, edge.to, edge.line, attributes)
   end
 end

@@ -2,6 +2,7 @@
 --- edges of a nested graph belong to the whole graph, and an edge at a port belongs to its node.
 
 local declared = require "hearsay.internal.graph_file.declared"
+local latencies = require "hearsay.internal.graph_file.latencies"
 local lists = require "hearsay.internal.lists"
 local read_xml = require "hearsay.internal.graph_file.xml"
 local refuse = require "hearsay.internal.graph_file.refuse"
@@ -57,12 +58,10 @@ local function collect(document, parent, fields)
     elseif kind == "graph" then
       collect(document, element)
     elseif document.items[kind] then
-      local own = element.attributes
-      for name, value in pairs(document.defaults[kind]) do
-        own[name] = own[name] or value
-      end
-      table.insert(document.items[kind], { place = element.line, fields = own })
-      collect(document, element, own)
+      local item = { place = element.line }
+      table.insert(document.items[kind], item)
+      collect(document, element, element.attributes)
+      item.fields = latencies.with_defaults(element.attributes, document.defaults[kind])
     elseif kind == "data" and fields then
       local id = element.attributes.key or ""
       local name = document.names[id] or id

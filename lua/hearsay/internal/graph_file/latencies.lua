@@ -39,6 +39,7 @@ end
 ---@field field? hearsay.graph_file.Field
 ---@field gap? hearsay.graph_file.Place the first link without a latency
 ---@field dotted? hearsay.graph_file.Place the first latency such as 1.200
+---@field summary? hearsay.graph_file.Summary set by the first call of `note`
 ---@field has_commas? boolean whether a latency has a decimal comma
 local Latencies = {}
 Latencies.__index = Latencies
@@ -67,6 +68,33 @@ function Latencies.field_of(name, title)
   rank = rank and words:find("latenc") and rank - 0.5 or rank -- and also before "delay"
   return rank and not has.spread and { title = title, unit = unit, is_round_trip = has.round_trip,
     rank = has.typical and rank - 1 or rank } or nil
+end
+
+-- Whether a name says no more than that it is a latency or a round trip, unlike "max latency".
+---@param name string
+---@return boolean
+local function is_plain_latency(name)
+  local field = Latencies.field_of(name, "")
+  return field ~= nil and field.rank <= 4
+end
+
+--- Returns a link's attributes together with the file's defaults. A default latency gives way to
+--- the link's own, even if that has another name, such as `rtt`.
+---@param own table<string, string>
+---@param defaults table<string, string>
+---@return table<string, string>
+function Latencies.with_defaults(own, defaults)
+  local all, has_own = {}, false
+  for name, value in pairs(own) do
+    all[name] = value
+    has_own = has_own or next(defaults) and value ~= "" and is_plain_latency(name) or false
+  end
+  for name, value in pairs(defaults) do
+    if not (all[name] or has_own and Latencies.field_of(name, "")) then
+      all[name] = value
+    end
+  end
+  return all
 end
 
 --- Parses a number, which may have a decimal comma and a unit of time.
@@ -148,24 +176,48 @@ function Latencies:has_only_weights()
   end) ~= nil
 end
 
+---@class (exact) hearsay.graph_file.Summary the range of the latencies that apply
+---@field low number
+---@field high number
+---@field repeated sim.graph.Edge? the last line of a link that has several latencies
+
+---@param edges sim.graph.Edge[]
+---@return hearsay.graph_file.Summary
+local function summary_of(edges)
+  local last, summary = {}, { low = math.huge, high = 0 }
+  for i = #edges, 1, -1 do
+    local edge = edges[i]
+    last[edge.from] = last[edge.from] or {}
+    local later = last[edge.from][edge.to]
+    if not later then
+      last[edge.from][edge.to] = edge
+      summary.low = math.min(summary.low, edge.latency)
+      summary.high = math.max(summary.high, edge.latency)
+    elseif later.latency ~= edge.latency then
+      summary.repeated = later
+    end
+  end
+  return summary
+end
+
 --- Tells the user where the latencies come from, or which fields were not taken for them.
 ---@return string?
 function Latencies:note()
-  local field, low, high = self.field, math.huge, 0
+  local field = self.field
   if not field then
     local names = lists.map(sorted.keys(self.ignored), function(name) return name end, 5)
     return names[1] and ('no latencies: ignored "%s"; name a field "latency" if it is one')
       :format(table.concat(names, '", "'))
   end
-  for _, edge in ipairs(self.edges) do
-    local ms = edge.latency
-    low, high = ms < low and ms or low, ms > high and ms or high
-  end
-  return ("latencies from %s%s: %s ms%s"):format(field.title,
+  self.summary = self.summary or summary_of(self.edges) -- each run of a search asks for the note
+  local low, high, twice = self.summary.low, self.summary.high, self.summary.repeated
+  return ("latencies from %s%s: %s ms%s%s"):format(field.title,
     field.is_round_trip and ", halved for one way" or "",
     (low == high and "%g" or "%g to %g"):format(low, high),
     self.gap and ("; %s has none, so --latency applies there (default: 0 ms)")
-      :format(math.type(self.gap) and "line " .. self.gap or self.gap) or "")
+      :format(math.type(self.gap) and "line " .. self.gap or self.gap) or "",
+    twice and ("; a repeated link has its last latency, such as %g ms from %s to %s")
+      :format(twice.latency, twice.from, twice.to) or "")
 end
 
 return Latencies

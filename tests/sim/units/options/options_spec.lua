@@ -42,7 +42,7 @@ describe("options", function()
       log_net_recv = false, color = "auto", help = false,
       notes = {}, is_neutral = { build = true, color = true }, edn = false, ambush = {},
       adversary = {}, fault_scale = 1, may_refuse = false, outlast_timers = false, strict = false,
-      no_strict = false,
+      no_strict = false, no_file_latencies = false,
       has_bin_option = true, typed = { "bin" }, verbose = false,
     }, opts)
   end)
