@@ -3,14 +3,8 @@
 --     local total = durable.keep("total", pn_counter.new())
 --     require("hearsay.crdt.gossip").start(total, { window = 0.5 })
 --
--- A message brings all changes that the sender knows, so it also passes on what others said. The
--- nodes form a ring. In turn each sends to the nodes 1, 2, 4, .. places ahead, so a change reaches
--- everybody within about 2 log2(n) windows (the dissemination algorithm of
--- D. Hensgen, R. Finkel, U. Manber, Two Algorithms for Barrier Synchronization, 1988).
---
--- A g_set sends only its new elements (hearsay.gossip.link). Any other replica sends its state, and
--- above 4 KiB only the difference from the state that the peer got before. hearsay.flow bounds the
--- messages of both.
+-- A change reaches everybody within about 2 log2(n) windows. A g_set sends only its new elements.
+-- Any other replica sends its state, and above 4 KiB only what the peer has not got before.
 --
 -- Cost: n messages a window while things change, more if the changes do not fit one, and none when
 -- nothing is new. A replica other than a g_set encodes its whole state once a window.
@@ -22,6 +16,15 @@
 -- if all nodes restart. So a real node with a disk starts only if the script gives the replica to
 -- hearsay.durable, or passes `durable = false`.
 -- @module hearsay.crdt.gossip
+
+-- A message brings all changes that the sender knows, so it also passes on what others said. The
+-- nodes form a ring. In turn each sends to the nodes 1, 2, 4, .. places ahead, so a change reaches
+-- everybody within about 2 log2(n) windows (the dissemination algorithm of
+-- D. Hensgen, R. Finkel, U. Manber, Two Algorithms for Barrier Synchronization, 1988).
+--
+-- A g_set sends only its new elements (hearsay.gossip.link). Any other replica sends its state, and
+-- above 4 KiB only the difference from the state that the peer got before. hearsay.flow bounds the
+-- messages of both.
 
 local cluster = require "hearsay.internal.cluster"
 local expect = require "hearsay.internal.expect"

@@ -46,10 +46,10 @@
 --
 -- `hearsay.crdt.gossip` sends the states. Messages may be lost, late or duplicated: merging is
 -- associative, commutative and idempotent, and no merge undoes a change.
---
+-- @module hearsay.crdt
+
 -- Source: M. Shapiro, N. Preguica, C. Baquero, M. Zawirski, A Comprehensive Study of Convergent and
 -- Commutative Replicated Data Types, INRIA 7506, 2011.
--- @module hearsay.crdt
 
 return {
   g_set = require "hearsay.crdt.g_set",

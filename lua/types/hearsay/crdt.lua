@@ -49,9 +49,6 @@
 ---
 ---`hearsay.crdt.gossip` sends the states. Messages may be lost, late or duplicated: merging is
 ---associative, commutative and idempotent, and no merge undoes a change.
----
----Source: M. Shapiro, N. Preguica, C. Baquero, M. Zawirski, A Comprehensive Study of Convergent and
----Commutative Replicated Data Types, INRIA 7506, 2011.
 ---@class hearsay.crdt
 local crdt = {}
 
