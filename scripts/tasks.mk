@@ -141,7 +141,8 @@ test-fuzz: ## feed each parser and the challenges hostile input (SECONDS=60 for 
 fuzz-programs: $(FUZZERS)
 
 playground: ## write build/playground.html, the simulator in a browser
-	@scripts/deps build playground
+	@scripts/deps build
+	@scripts/deps playground
 	@$(MAKE) -s all
 	+@scripts/playground
 

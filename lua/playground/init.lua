@@ -16,6 +16,7 @@ local commands = require "sim.commands"
 local failure = require "sim.base.failure"
 local finding = require "sim.verdict.finding"
 local follow_up = require "sim.run.follow_up"
+local graph = require "sim.graph"
 local json = require "hearsay.json"
 local keys = require "sim.store.keys"
 local lists = require "sim.base.lists"
@@ -39,7 +40,9 @@ local OF_TERMINAL = { "color", "edn", "json", "log-net-recv", "log-net-send", "l
   "profile", "store", "verbose" }
 
 -- The page has no other command. The parser would load them all to explain an unknown option.
-commands.names = { "test" }
+commands.names, commands.program = { "test" }, "hearsay"
+
+graph.max_instructions = 100000000 -- as for a node's handler
 
 -- Returns why the run ended early, or the first error in the script, as the terminal says it.
 local function complaint_of(run)

@@ -93,7 +93,7 @@ function draw(root, data, shared) {
 
   const trace = createTrace(shared, traceBox), scores = createScores(shared, scoreBox);
   const showResult = createResult(shared, resultBox, (fault) =>
-    setOption("faults", [...listOf("faults"), fault]));
+    setOption("faults", [...new Set([...listOf("faults"), fault])]));
   const sliders = createSliders(shared, sliderBox, turn);
   const editor = createEditor(editorBox, data.completions, (text, isTyped) => {
     parameters = findParameters(text);
@@ -186,7 +186,8 @@ function draw(root, data, shared) {
       ? `This link cannot be read: ${linkProblem}. The first example is shown instead.` : "";
     badLink.hidden = !linkProblem;
     if (!linkProblem) writeAddress();
-    full.run(source, ({ page, ...results }) => {
+    const words = source.words.filter((word) => word !== "--no-report"); // this page is the report
+    full.run({ ...source, words }, ({ page, ...results }) => {
       showBusy();
       if (!isCurrent(source)) return; // a newer one follows
       if (page) {
@@ -322,12 +323,17 @@ function draw(root, data, shared) {
     open({ script: chosen.script, example: chosen,
       options: keepsGraph ? withOption(chosen.options, "topology", GRAPH_FILE) : chosen.options });
   }
-  // Opens this tab's draft, or else the link in the address, or else the newest draft.
+  // Opens this tab's draft, or else the link in the address, or else a copy of the newest draft.
+  // Another tab may have that draft open, so typing here must not replace it.
   async function openAddress() {
     const fragment = location.hash.slice(1);
-    const own = drafts.find(history.state?.draft) ?? (fragment ? undefined : drafts.list()[0]);
+    const own = drafts.find(history.state?.draft), newest = fragment ? undefined : drafts.list()[0];
     if (own) {
       openDraft(own);
+      return;
+    }
+    if (newest) {
+      open({ ...newest, example: exampleNamed(newest.example) || {} });
       return;
     }
     const found = await decode(fragment || examples[0].name, examples);

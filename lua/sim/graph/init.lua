@@ -101,9 +101,23 @@ function graph.listed(places, ids)
     .. (#places > NAMED and (" and %s more"):format(format.whole(#places - NAMED)) or "")
 end
 
-local function stop_if_interrupted()
-  if interrupts.is_pending() then
-    error("interrupted", 2)
+--- The instructions that one call of a graph file may take. The playground has no Ctrl-C, so it sets
+--- a limit.
+---@type number
+graph.max_instructions = math.huge
+
+local STEP = 1000000 -- instructions between two looks at a running graph file
+
+---@return function
+local function new_hook()
+  local count = 0
+  return function()
+    count = count + STEP
+    if interrupts.is_pending() then
+      error("interrupted", 2)
+    elseif count > graph.max_instructions then
+      error(("over %d instructions; is this loop endless?"):format(graph.max_instructions), 2)
+    end
   end
 end
 
@@ -117,7 +131,7 @@ local function call_interruptibly(fn, ...)
     return fn(...)
   end
   local _ <close> = setmetatable({}, { __close = function() debug.sethook() end })
-  debug.sethook(stop_if_interrupted, "", 1000000)
+  debug.sethook(new_hook(), "", STEP)
   return fn(...)
 end
 

@@ -67,6 +67,19 @@ class FrontierTest(PageCase):
         self.assertEqual(["heading", "frontier"], self.all("main > section", "e.id")[:2])
         self.assertLess(self.boxes(".compared")[0][3], 500)
 
+    def test_a_tie_names_both_rows(self):
+        b = self.open(comparison("tie", "challenges/broadcast_3b.lua", "--topology", "ring,line",
+                                 "--node-count", "2", "--time-limit", "3"))
+        self.assertEqual([], b.complaints())
+        self.assertRegex(self.text(".verdict"), r"(?s)ring.*line.*tie|line.*ring.*tie")
+
+    def test_it_says_when_no_row_wins(self):
+        b = self.open(comparison("no-winner", "challenges/broadcast_3b.lua", "--topology", "ring,line",
+                                 "--challenge", "3e", "--time-limit", "3"))
+        self.assertEqual([], b.complaints())
+        self.assertNotIn("cheapest", self.text(".compared"))
+        self.assertRegex(self.text(".verdict"), r"(?i)no row|none")
+
     def test_each_condition_has_its_winner_and_its_own_frontier(self):
         page = comparison("crash", "challenges/broadcast_3e.lua",
                           "topology=star,random:4", "--challenge", "3e", "--time-limit", "8",

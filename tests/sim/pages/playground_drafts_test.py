@@ -68,7 +68,7 @@ class DraftsTest(PlaygroundCase):
         self.browser.run("location.hash = '3a'")
         self.browser.wait("document.querySelector('.example').value === '3a'")
         self.browser.ask("POST", "/back", {})
-        self.browser.wait("document.querySelector('.example').value.startsWith('draft')")
+        self.browser.wait("document.querySelector('.example').value !== '3a'")
         self.assertIn("-- mine", self.typed(SCRIPT))
 
     def test_a_graph_stays_in_use_in_another_example_and_after_a_reload(self):
@@ -106,6 +106,24 @@ class DraftsTest(PlaygroundCase):
         self.assertIn("-- both second", self.typed(SCRIPT))
         self.choose(newer)
         self.assertIn("-- both first", self.typed(SCRIPT))
+
+    def test_a_second_tab_does_not_replace_the_script_of_the_first(self):
+        b = self.open("#step-1")
+        self.append(SCRIPT, "-- first")
+        first = b.ask("GET", "/window")
+        b.ask("POST", "/window", {"handle": b.ask("POST", "/window/new", {})["handle"]})
+        b.resize(1280, 900)
+        b.open(PAGE)
+        self.wait_for_run(1)
+        self.focus(SCRIPT)
+        b.chord("a")
+        b.keys(*"-- second")
+        b.ask("DELETE", "/window")
+        b.ask("POST", "/window", {"handle": first})
+        self.reload()
+        self.assertIn("-- first", self.typed(SCRIPT))
+        self.choose(self.drafts()[0])
+        self.assertEqual("-- second", self.typed(SCRIPT))
 
     def test_a_full_storage_is_reported_and_the_page_keeps_the_draft(self):
         b = self.open("#step-1")

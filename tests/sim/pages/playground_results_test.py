@@ -90,10 +90,22 @@ class ResultsTest(PlaygroundCase):
     def test_help_and_an_unknown_option_get_a_sentence(self):
         b = self.open("#step-1")
         for options, sentence in (("--help", r"^The playground has no --help[^\n]*$"),
-                                  ("--rat 5", r"^unknown option --rat; did you mean --rate\?$")):
+                                  ("--rat 5", r"^unknown option --rat; did you mean --rate\?$"),
+                                  ("--zzzzzz", r"; hearsay help test lists them all$")):
             self.set_options(options)
             b.wait("document.querySelector('.happened .problem:not(.old, [hidden])')")
             self.assertRegex(self.text(".happened .problem"), sentence)
+
+    def test_no_report_leaves_no_old_result(self):
+        self.open("#step-1")
+        self.set_options("--time-limit 3 --no-report")
+        self.wait_for_run(2)
+        self.wait_for_current()
+
+    def test_the_playback_says_which_value_it_shows(self):
+        self.open()
+        self.assertEqual("Slowest", self.in_result(
+            "return page.querySelector('.choose [aria-pressed=true]').textContent"))
 
     def test_a_script_runs_without_any_options(self):
         self.open("#step-1")

@@ -4,7 +4,7 @@ import os
 import subprocess
 import tempfile
 
-from playground_case import PAGE, PlaygroundCase
+from playground_case import GRAPH, PAGE, PlaygroundCase
 from runs import ROOT
 
 RUNS = [("challenges/%s.lua" % script, ["--seed", str(seed)] + options.split())
@@ -112,6 +112,29 @@ class PlaygroundTest(PlaygroundCase):
         b.keys("home", *"while true do end ")
         b.wait("document.querySelector('.cm-lintRange-error')")
         self.assertRegex(self.text(".happened .problem"), r"mine\.lua:\d: over 100000000 instructions without")
+
+    def test_an_endless_loop_in_the_graph_is_marked_at_its_line(self):
+        b = self.open("#3b")
+        self.focus(GRAPH)
+        b.chord("a")
+        b.keys(*"while true do end")
+        b.wait("document.querySelector('.graph .cm-lintRange-error')")
+        self.assertRegex(self.text(".happened .problem"), r"graph\.lua:1: over 100000000 instructions")
+
+    def test_a_new_run_ends_a_long_one(self):
+        b = self.open("#step-1")
+        self.set_options("--time-limit 500000 --rate 1000")
+        b.wait("document.querySelector('progress').value > 0")
+        self.set_options("--time-limit 5")
+        self.wait_for_current()
+
+    def test_a_double_click_is_one_fault(self):
+        self.open("#3e")
+        self.drag("n7")
+        self.browser.wait("document.querySelector('.result iframe').contentDocument"
+                          ".querySelector('.strike:not([hidden])')")
+        self.in_result("const kill = page.querySelector('.strike button'); kill.click(); kill.click()")
+        self.assertEqual(1, self.options().count("kill:n7"))
 
     def test_a_click_on_a_node_and_a_line_are_faults(self):
         self.open("#3e")

@@ -390,9 +390,9 @@ hearsay.panel({
       about, tableBox));
 
     // For the playground, which has the page in a frame. `show` plays a value from a moment on; if
-    // there is no such value, the quickest that took any time.
+    // there is no such value, the slowest.
     shared.film = { pause, moment: () => ({ value: story.value, t }), show(value, from) {
-      choose(values.find((v) => v.value === value) || values.findLast((v) => v.took > 0) || chosen);
+      choose(values.find((v) => v.value === value) || slowest);
       if (from) seek(from);
       if (!calm.matches) toggle();
     } };
