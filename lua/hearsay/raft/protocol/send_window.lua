@@ -6,13 +6,12 @@
 -- As in TCP's slow start, the window grows whenever a change completes in time while other changes
 -- are waiting. It halves, down to its initial size, when a sent change misses its deadline.
 --
--- On real machines a change also costs CPU time, however small it is. Thousands of small changes
--- would fit into the first window, and a busy group could not finish them in time. Their clients
--- would get a timeout, and never learn the outcome. So there each change counts with an overhead,
--- and a change that has waited too long to finish in time is dropped, which is a definite answer.
--- The simulator needs neither rule, since work takes no time in it.
+-- On real machines, a change that has less time left than the last one took is dropped. Its client
+-- then gets a definite answer in place of a timeout.
+--
+-- The window counts no overhead for each change. That would spare a group some timeouts in a burst
+-- of 40,000 small writes, but over a slow link it would refuse most of a burst of 500.
 
-local admission = require "hearsay.raft.protocol.admission"
 local node = require "hearsay"
 
 local FIRST_BYTES = 64 << 10
@@ -29,7 +28,6 @@ local GROWTH = 3 -- the window grows by this many bytes for each byte of a compl
 ---@field bytes number The limit on the bytes in flight. A change is sent whenever `in_flight` is
 ---  below this limit, so the last change may take the total above it.
 ---@field is_live boolean Whether the node runs on a real machine.
----@field overhead integer The bytes that each change counts besides its size.
 ---@field in_flight integer The bytes of the changes that were released and have not ended.
 ---@field waiting table<integer, raft.Sendable> The queue of changes that wait to be released.
 ---@field first integer The position of the oldest change in that queue.
@@ -42,8 +40,8 @@ local send_window = {}
 ---@param is_live boolean
 ---@return raft.SendWindow
 function send_window.new(is_live)
-  return setmetatable({ is_live = is_live, overhead = is_live and admission.OVERHEAD or 0,
-    bytes = FIRST_BYTES, in_flight = 0, waiting = {}, first = 1, last = 0 }, Window)
+  return setmetatable({ is_live = is_live, bytes = FIRST_BYTES, in_flight = 0, waiting = {},
+    first = 1, last = 0 }, Window)
 end
 
 -- Releases waiting changes in order while the window has room. On the way, it drops the changes
@@ -56,7 +54,7 @@ local function let_pass(self, too_soon)
     if change.is_dropped or change.deadline <= too_soon then
       change.is_dropped = true
     elseif self.in_flight < self.bytes then
-      change.sent_at, self.in_flight = node.now(), self.in_flight + change.bytes + self.overhead
+      change.sent_at, self.in_flight = node.now(), self.in_flight + change.bytes
     else
       return
     end
@@ -70,7 +68,7 @@ end
 ---@return boolean may_send false if the change can no longer finish before its deadline
 function Window:enter(change)
   if self.first > self.last and self.in_flight < self.bytes then
-    change.sent_at, self.in_flight = node.now(), self.in_flight + change.bytes + self.overhead
+    change.sent_at, self.in_flight = node.now(), self.in_flight + change.bytes
     return true
   end
   self.waiting[self.last + 1] = change
@@ -90,15 +88,15 @@ function Window:leave(change, is_done)
   if not change.sent_at then
     return
   end
-  local now, bytes = node.now(), change.bytes + self.overhead
-  self.in_flight = self.in_flight - bytes
+  local now = node.now()
+  self.in_flight = self.in_flight - change.bytes
   -- This change missed its deadline, and the waiting changes would be just as slow. So shrink the
   -- window, and drop the changes that have too little time left.
   if now >= change.deadline then
     self.bytes = math.max(FIRST_BYTES, self.bytes / 2)
     let_pass(self, now + (now - change.sent_at) / 2)
   elseif self.first <= self.last then
-    self.bytes = self.bytes + (is_done and GROWTH * bytes or 0)
+    self.bytes = self.bytes + (is_done and GROWTH * change.bytes or 0)
     local needed = self.is_live and is_done and now - change.sent_at or 0
     let_pass(self, now + needed)
   end

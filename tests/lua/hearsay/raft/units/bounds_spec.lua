@@ -103,7 +103,7 @@ describe("Raft's send window", function()
     assert.same({ false, true, 128 * K }, { soon.call.result, later.call.result, window.bytes })
   end)
 
-  it("sends only a few of many small changes at first, on a real machine", function()
+  it("sends a burst of small changes at once, since a slow link has time for few rounds", function()
     local function sent_of_burst(is_live)
       local _, _, enter = new(is_live)
       local count = 0
@@ -112,7 +112,7 @@ describe("Raft's send window", function()
       end
       return count
     end
-    assert.same({ 121, 2048 }, { sent_of_burst(true), sent_of_burst(false) })
+    assert.same({ 2048, 2048 }, { sent_of_burst(true), sent_of_burst(false) })
   end)
 
   it("drops a change that has less time left than the last one took, on a real machine", function()
