@@ -36,7 +36,7 @@ local topology = {
     "Prints a graph's degree, diameter, mean path and clustering, and its single points of "
       .. "failure. NAME and FILE are as for --topology. For DIR, the folder of a run, it uses the "
       .. "links over which values really travelled.",
-    "Above 10,000 nodes, it follows the paths from a sample of the nodes. The mean path is then an "
+    "Above 10,000 connected nodes, it follows the paths from a sample. The mean path is then an "
       .. "estimate, and the diameter a lower bound. In JSON, path-sources is the sample's size.",
   },
   examples = {

@@ -6,7 +6,7 @@
 local core = require "hearsay.graph_figures"
 local random_graphs = require "hearsay.topology.random_graphs"
 
-local EXACT_NODES = 10000 -- a search from every node costs the square of their number
+local EXACT_NODES = 10000 -- a search from every node costs the square of the size of its part
 local SAMPLE = 256
 
 local figures = {}
@@ -54,12 +54,32 @@ function figures.part_count(rows)
   return count
 end
 
+-- Returns the number of nodes in the largest connected part.
+---@param rows sim.graph.Rows
+---@return integer
+local function largest_part(rows)
+  local is_reached, largest = {}, 0
+  for start = 1, #rows do
+    local part = is_reached[start] and {} or { start }
+    is_reached[start] = true
+    for _, node in ipairs(part) do
+      for _, other in ipairs(rows[node]) do
+        if not is_reached[other] then
+          is_reached[other], part[#part + 1] = true, other
+        end
+      end
+    end
+    largest = math.max(largest, #part)
+  end
+  return largest
+end
+
 --- Returns from how many nodes `distances` searches. If that is not all of them, the mean distance
 --- is an estimate, and the diameter is a lower bound.
 ---@param rows sim.graph.Rows
 ---@return integer
 function figures.source_count(rows)
-  return #rows <= EXACT_NODES and #rows or SAMPLE
+  return (#rows <= EXACT_NODES or largest_part(rows) <= EXACT_NODES) and #rows or SAMPLE
 end
 
 --- Returns the longest and the mean distance, in hops, over all pairs of connected nodes.

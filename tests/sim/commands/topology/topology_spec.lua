@@ -185,7 +185,7 @@ Single points of failure  n0
     end)
 
     it("ends at the first ^C, while it builds and while it measures", function()
-      for _, words in ipairs({ "random:8 --node-count 100000", "ring --node-count 20000" }) do
+      for _, words in ipairs({ "random:8 --node-count 100000", "ring --node-count 100000" }) do
         local ran = sh:interrupt("./sim topology " .. words)
         assert.same({ 2, "" }, { ran.status, ran.out })
         assert.matches("hearsay: interrupted\n$", ran.err)

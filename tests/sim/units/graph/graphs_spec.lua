@@ -170,6 +170,10 @@ describe("the figures of a graph", function()
     assert.same({ 5000, 5000 * 5000 / 9999 }, { figures.distances(rows) })
   end)
 
+  it("are exact for a large graph of small parts, which a sample would miss", function()
+    assert.same({ 2, 8 / 6 }, { figures.distances(rows_of_links(12000, { { 7, 8 }, { 8, 9 } })) })
+  end)
+
   it("estimate the paths of a larger graph from a sample", function()
     local rows = rows_of("line", 20000)
     local diameter, mean = figures.distances(rows)
