@@ -68,7 +68,7 @@ end
 -- A set of undirected edges without self-loops or duplicates.
 ---@class hearsay.topology.random_graphs.Edges
 ---@field list hearsay.topology.random_graphs.Edge[]
----@field is_there table<integer, true?>
+---@field is_there table<integer, boolean?>
 local Edges = {}
 Edges.__index = Edges
 
@@ -103,7 +103,8 @@ end
 ---@param edge hearsay.topology.random_graphs.Edge
 ---@param to integer
 function Edges:move(edge, to)
-  self.is_there[key(edge[1], edge[2])] = nil
+  -- Not nil: a table that is exactly full would be rehashed for each key that replaces another.
+  self.is_there[key(edge[1], edge[2])] = false
   edge[2], self.is_there[key(edge[1], to)] = to, true
 end
 
