@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-enum { LONGEST_ESCAPE = 6 };
+static constexpr size_t LONGEST_ESCAPE = 6;
 
 /* Appends the escape of an ASCII character, for which there is room. */
 static void put_escape(struct bytes *out, unsigned char c)
@@ -32,7 +32,7 @@ static void put_escape(struct bytes *out, unsigned char c)
     const char *run = string.data + i, *end = string.data + string.length;
     const char *stop = utf8_text_end(run, end);
     i += (size_t)(stop - run);
-    static_assert((int)LONGEST_ESCAPE <= (int)BYTES_SHORT_RUN);
+    static_assert(LONGEST_ESCAPE <= BYTES_SHORT_RUN);
     result = bytes_reserve(out, (size_t)(stop - run) + BYTES_SHORT_RUN);
     if (result != 0)
       break;

@@ -84,7 +84,8 @@ local function own_items(object)
     return { { "value", value } }
   end
   return lists.map(sorted.keys(value), function(key)
-    return value[key] == cluster.id and { key } or { key, value[key] } -- a state may name its sender
+    local names_sender = value[key] == cluster.id
+    return names_sender and { key } or { key, value[key] }
   end)
 end
 

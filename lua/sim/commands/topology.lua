@@ -236,7 +236,8 @@ local function render(drawing)
   local is_sampled = found["path-sources"] < found.nodes
   local rows = {
     { "Degree", ("min %d, mean %.2f, max %d"):format(degree.min, degree.mean, degree.max) },
-    { "Diameter", (is_sampled and "at least " or "") .. format.count(found.diameter, "hop") .. within },
+    { "Diameter", (is_sampled and "at least " or "") .. format.count(found.diameter, "hop")
+      .. within },
     { "Mean path", ("%s%.2f hops%s"):format(is_sampled and "about " or "", found["mean-path"],
       within) },
     { "Clustering", ("%.4f"):format(found.clustering) },

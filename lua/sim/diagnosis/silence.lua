@@ -36,8 +36,8 @@ local function fault_free_from(run)
   return from_us
 end
 
---- Whether a handler keeps a client waiting for good: the run has no fault, the request is not meant
---- to block, and the script has no timer or time-out left that could wake the handler.
+--- Whether a handler keeps a client waiting for good: the run has no fault, the request is not
+--- meant to block, and the script has no timer or time-out left that could wake the handler.
 ---@param run sim.Run
 ---@return boolean
 function silence.is_deadlock(run)

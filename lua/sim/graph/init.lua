@@ -101,8 +101,8 @@ function graph.listed(places, ids)
     .. (#places > NAMED and (" and %s more"):format(format.whole(#places - NAMED)) or "")
 end
 
---- The instructions that one call of a graph file may take. The playground has no Ctrl-C, so it sets
---- a limit.
+--- The instructions that one call of a graph file may take. The playground has no Ctrl-C, so it
+--- sets a limit.
 ---@type number
 graph.max_instructions = math.huge
 

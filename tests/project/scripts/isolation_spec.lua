@@ -138,7 +138,7 @@ end)
 it("each target of make that runs tests does so in scripts/isolated", function()
   -- These only build, write or install, or only call another target.
   local OTHERS = " all deps demo lint format check install uninstall clean help hearsay docs "
-    .. "figures playground site dist rockspec test-checked test-debian "
+    .. "figures playground site dist tarball rockspec test-checked test-debian "
   local rules = shell.read("Makefile") .. shell.read("scripts/tasks.mk")
   local count = 0
   for paragraph in (rules .. "\n"):gmatch("(.-)\n\n") do

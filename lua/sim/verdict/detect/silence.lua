@@ -149,8 +149,8 @@ return function(run, report)
     first_us = math.min(first_us, of.last_us or of.first.invoke_us)
   end
   if silences[1] then
-    report(silence.is_deadlock(run) and "deadlock" or "hung", { node = silences[1].node, time = first_us * 1000,
-      evidence = { silences = silences } })
+    report(silence.is_deadlock(run) and "deadlock" or "hung",
+      { node = silences[1].node, time = first_us * 1000, evidence = { silences = silences } })
   end
   local incident = incidents.first(run, "ignored node")
   if incident and incident.summary then
