@@ -32,7 +32,7 @@ struct target {
   const char *subject;
   int64_t took_us[ROUNDS * REQUESTS];
   int taken;
-  int answered; /* in all of RATE_US */
+  int answered;         /* in all of RATE_US */
   pid_t pids[PIDS_MAX]; /* the server and the processes that answer, ended by 0 */
   int64_t single_cpu_us, crowd_cpu_us;
 };
@@ -164,8 +164,9 @@ int main(int argc, char **argv)
   }
   for (struct target *t = targets; t < targets + 2; t++) {
     qsort(t->took_us, (size_t)t->taken, sizeof *t->took_us, compare);
-    printf("{\"median_us\":%d,\"rate\":%.0f,\"single_cpu_us\":%.1f,\"crowd_cpu_us\":%.1f}\n", (int)t->took_us[t->taken / 2],
-           t->answered * 1e6 / (double)RATE_US / (double)ROUNDS, (double)t->single_cpu_us / t->taken, (double)t->crowd_cpu_us / t->answered);
+    printf("{\"median_us\":%d,\"rate\":%.0f,\"single_cpu_us\":%.1f,\"crowd_cpu_us\":%.1f}\n",
+           (int)t->took_us[t->taken / 2], t->answered * 1e6 / (double)RATE_US / (double)ROUNDS,
+           (double)t->single_cpu_us / t->taken, (double)t->crowd_cpu_us / t->answered);
   }
   (void)kill(responder, SIGKILL);
   natsConnection_Destroy(nats);
