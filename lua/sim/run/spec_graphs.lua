@@ -21,7 +21,7 @@ function spec_graphs.why_unused_option(world, topology)
   local name = type(topology) == "string" and graphs.name_of(topology)
   local found = name and name ~= "grid" and not is_reported[name] and declared.of(world)
   if found and found.is_own and found.name ~= name and not declared.is_set_aside(found) then
-    is_reported[name] = true
+    is_reported[assert(name)] = true
     return ("the topology %s has no effect, since the script chooses its own graph"):format(name)
   end
   return nil
