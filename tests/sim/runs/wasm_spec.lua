@@ -39,6 +39,7 @@ describe("programs in WebAssembly", function()
   end)
 
   it("run although Hearsay's files lie below a package of ES modules", function()
+    sh:run("mkdir " .. sh:path("esm"))
     sh:write("esm/package.json", '{ "type": "module" }')
     local ran = sh:run(("env XDG_CACHE_HOME=%s %s/hearsay test %s --wasm -w broadcast --store %s "
       .. "--time-limit 2"):format(sh:path("esm"), os.getenv("HEARSAY_BUILD") or "build/cc", gossip,
