@@ -78,7 +78,7 @@ class FrontierTest(PageCase):
                                  "--challenge", "3e", "--time-limit", "3"))
         self.assertEqual([], b.complaints())
         self.assertNotIn("cheapest", self.text(".compared"))
-        self.assertRegex(self.text(".verdict"), r"(?i)no row|none")
+        self.assertRegex(self.text(".verdict"), "Every choice within the limits has a failure or a warning")
 
     def test_each_condition_has_its_winner_and_its_own_frontier(self):
         page = comparison("crash", "challenges/broadcast_3e.lua",

@@ -123,7 +123,7 @@ class PlaygroundTest(PlaygroundCase):
 
     def test_a_new_run_ends_a_long_one(self):
         b = self.open("#step-1")
-        self.set_options("--time-limit 500000 --rate 1000")
+        self.set_options("--time-limit 50000 --rate 1000")
         b.wait("document.querySelector('progress').value > 0")
         self.set_options("--time-limit 5")
         self.wait_for_current()

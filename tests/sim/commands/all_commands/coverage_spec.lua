@@ -127,7 +127,8 @@ describe("what was tried", function()
   end)
 
   it("ends a search with the faults that struck, and those that it left out", function()
-    local line = "explore challenges/broadcast_3c.lua --seeds 32 --without skew --verbose "
+    local line = "explore challenges/broadcast_3c.lua durable=false --seeds 32 --without skew "
+      .. "--verbose "
     local ran, totals = sim(line .. "--junit j.xml"), json.decode(sim(line .. "--json").out)
     for _, text in ipairs({ ran.text, at.sh:read("j.xml") }) do
       assert.matches("Faults with an effect: [^.]*partition in %d+", text)
