@@ -13,6 +13,9 @@ local function find_lag(trial)
   local nodes = trial.nodes
   local states = nodes:ask_now(nodes.ids, function() return { type = "state" } end)
   for _, id in ipairs(nodes.ids) do
+    if not (states[id] and states.n0) then -- a reply waits for a sync that is under way
+      return "a node does not answer at once"
+    end
     local count = states[id].count
     if count and (count < trial.acknowledged or count > trial.sent) then
       return ("%s has %d adds, but %d were sent and %d acknowledged")
