@@ -376,7 +376,7 @@ function reduce.options(trials, names, fixed)
   local seeds = trials.run.opts.engine.server and 1 or 2
   for _, name in ipairs(names) do
     if trials.best.opts.given[name] and trials:has_budget() then
-      trials:try_seeds(scenario.with_options(trials.best, { [name] = false }), seeds)
+      trials:try_seeds(scenario.without_option(trials.best, name), seeds)
     end
   end
   for at = #trials.best.opts.args, #fixed + 1, -1 do

@@ -56,6 +56,16 @@ function scenario.with_options(self, changes)
   return copy(self, { opts = description.vary(self.opts, changes) })
 end
 
+--- A scenario without an option. A list of faults replaces the options that have drawn them, so
+--- those go too. Otherwise a kill that is long gone would still imply --disk.
+---@param self sim.Scenario
+---@param name string
+---@return sim.Scenario
+function scenario.without_option(self, name)
+  local changes = { [name] = false }
+  return scenario.with_options(self, self.faults and sources.none(changes) or changes)
+end
+
 --- A scenario without some kinds of faults.
 ---@param self sim.Scenario
 ---@param names string[]

@@ -8,7 +8,7 @@ local shell = dofile("tests/helpers/shell.lua")
 local quote = shell.quote
 
 -- Floods each value once, and so loses values where messages are lost.
-local FLOOD = "challenges/broadcast_3b.lua "
+local FLOOD = "challenges/broadcast_3b.lua durable=false "
 
 describe("./sim explore", function()
   local sh = shell.open(teardown)
@@ -64,13 +64,19 @@ describe("./sim explore", function()
     assert.equal(tonumber(lost), test(command).workload["lost-count"])
   end)
 
+  it("leaves --disk out of its command once no kill is left", function()
+    local shrunk = select(2, explore("--seeds 50 challenges/broadcast_3b.lua")).failures[1].shrunk
+    assert.matches("--faults partition", shrunk.command, 1, true)
+    assert.not_matches("--disk", shrunk.command, 1, true)
+  end)
+
   it("names a fault only if the run passes without it, and says what Maelstrom lacks", function()
     local function cause(arguments)
       local shrunk = select(2, explore("--seeds 100 " .. arguments)).failures[1].shrunk
       return { shrunk.causes, shrunk.maelstrom, shrunk.needs }
     end
     assert.same({ {}, true, {} }, cause("--nemesis skew,spike tests/sim/broken/kafka_apart.lua"))
-    assert.same({ { "pause" }, false, { "pause" } }, cause(echo_script("late.lua", [[
+    assert.same({ { "pause" }, true, {} }, cause(echo_script("late.lua", [[
       local last
       node.every(0.1, function()
         node.always(node.now() - (last or node.now()) < 0.5, "timers are on time")
