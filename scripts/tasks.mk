@@ -350,11 +350,12 @@ $(BUILD)/hearsay-static: $(addprefix $(BUILD)/core/main/,hearsay.o node_main.o p
 	  $(LIBRARY) @$(BUILD)/lua-test.libs $(SYSTEM_LIBS)
 
 # Debian has no static libnats, so the packages have the shared one in lib/. Unlike a RUNPATH, an RPATH
-# also finds the libraries of that library.
+# also finds the libraries of that library. This rule spells out the linker's hardening too.
 $(BUILD)/hearsay-live-portable: $(addprefix $(BUILD)/core/main/,live.o program.o) $(LIVE_OBJECTS) \
   $(BUILD)/embedded.o $(LIBRARY) $(BUILD)/lua.libs
 	@echo "  link    $@"
-	@$(LINK) -s -Wl,--disable-new-dtags,-rpath,'$$ORIGIN/lib' -o $@ $(filter %.o,$^) $(LIBRARY) \
+	@$(filter-out -fhardened,$(LINK)) -pie -s -Wl,-z,relro,-z,now \
+	  -Wl,--disable-new-dtags,-rpath,'$$ORIGIN/lib' -o $@ $(filter %.o,$^) $(LIBRARY) \
 	  @$(BUILD)/lua.libs @$(BUILD)/nats.libs $(SYSTEM_LIBS)
 
 PACKAGED = $(BUILD)/hearsay $(BUILD)/hearsay-live
@@ -377,7 +378,7 @@ HARDENED = NATIVE=$(BUILD)-hardened/native CFLAGS="$(CFLAGS) $(HARDENING)"
 TUNED = $(HARDENED) BUILD=$(BUILD)-tuned LUA_FROM=source
 GCC_AR = $(if $(findstring gcc,$(CC)),$(subst gcc,gcc-ar,$(CC)),gcc-ar)
 PROFILE = $(CURDIR)/$(BUILD)-tuned/profile
-WITH_PROFILE = AR=$(GCC_AR) TUNING="-flto=auto -ffp-contract=off \
+WITH_PROFILE = AR=$(GCC_AR) TUNING="$(HARDENING) -flto=auto -ffp-contract=off \
   -fprofile-use=$(PROFILE) -fprofile-partial-training -fprofile-correction -Wno-missing-profile"
 
 dist: ## write a tarball, a .deb, a rockspec and a Homebrew formula into build/dist
@@ -389,7 +390,7 @@ dist: ## write a tarball, a .deb, a rockspec and a Homebrew formula into build/d
 tarball: ## write only the tarball
 	@scripts/deps build dist
 	@rm -rf "$(PROFILE)" $(BUILD)-tuned/options
-	@$(if $(IS_CLANG),,$(MAKE) -s $(TUNED) TUNING="-fprofile-generate=$(PROFILE)" train)
+	@$(if $(IS_CLANG),,$(MAKE) -s $(TUNED) TUNING="$(HARDENING) -fprofile-generate=$(PROFILE)" train)
 	@$(MAKE) -s $(TUNED) $(if $(IS_CLANG),,$(WITH_PROFILE)) pack-tarball
 
 .PHONY: train pack-tarball pack-deb
