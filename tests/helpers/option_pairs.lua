@@ -61,6 +61,7 @@ function arguments.read(...)
   local opts = read(...)
   local function tracked(real)
     return setmetatable({}, { __newindex = real, __pairs = function() return pairs(real) end,
+      chosen = (getmetatable(real) or {}).chosen, -- for description.vary
       __index = function(_, key)
         seen.read[key] = true
         return real[key]
@@ -68,7 +69,8 @@ function arguments.read(...)
   end
   opts.given, seen.operand = tracked(opts.given), opts.operand
   if opts.merge then -- it starts no run, but may rank the rows by the options of one
-    opts.run = tracked(setmetatable({ given = tracked(opts.run.given) }, { __index = opts.run }))
+    opts.run = tracked(setmetatable({ given = tracked(opts.run.given) },
+      { __index = opts.run, chosen = getmetatable(opts.run).chosen }))
   end
   return tracked(opts)
 end

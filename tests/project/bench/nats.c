@@ -113,12 +113,21 @@ static void measure_rate(struct target *t, const char *url, const char *body)
   }
 }
 
+static bool find_cpu_clock([[maybe_unused]] pid_t pid, [[maybe_unused]] clockid_t *clock)
+{
+#ifdef __APPLE__
+  return false; /* macOS has no clock for another process */
+#else
+  return clock_getcpuclockid(pid, clock) == 0;
+#endif
+}
+
 static int64_t cpu_us(const struct target *t)
 {
   int64_t sum_us = 0;
   for (const pid_t *pid = t->pids; *pid != 0; pid++) {
-    clockid_t clock;
-    if (clock_getcpuclockid(*pid, &clock) != 0)
+    clockid_t clock = {};
+    if (!find_cpu_clock(*pid, &clock))
       check(NATS_SYS_ERROR, "the CPU time of a process");
     sum_us += system_clock_us(clock);
   }

@@ -72,7 +72,7 @@ describe("a search", function()
   for name, text in pairs(FILES) do
     at.sh:write(name, text)
   end
-  local GOSSIP = "./sim explore challenges/broadcast_3c.lua "
+  local GOSSIP = "./sim explore challenges/broadcast_3c.lua durable=false "
 
   local function verdict_of(command)
     local ran = at:run(command .. " --json")

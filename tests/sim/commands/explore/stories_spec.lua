@@ -54,7 +54,8 @@ describe("./sim explore", function()
       cluster.world:kill(cluster.nodes[1])
       return "a bomb", function() cluster:restart(cluster.nodes[1]) end
     end, shrink = { simpler = false } }]])
-    local command = "./sim explore challenges/broadcast_3a.lua --node-count 1 --seeds 60 "
+    local command = "./sim explore challenges/broadcast_3a.lua durable=false --node-count 1 "
+      .. "--seeds 60 "
     assert.matches("The bomb.lua fault causes", at:run(command .. "--also bomb.lua").text)
     assert.equal(0, at:run(command .. "--also bomb.lua --without ./bomb.lua").status)
   end)

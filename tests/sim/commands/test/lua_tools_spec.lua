@@ -77,7 +77,7 @@ describe("test", function()
     assert.matches("every echo came back", test("mine.lua --real-time").out)
   end)
 
-  it("takes the workload from a script's folder, without a trial load", function()
+  it("takes the workload from a script's folder, and loads it only for its graph", function()
     script([[assert(io.open("loads", "a")):write("x"):close()
       node.on_init(function()
         node.on("generate", function() return { type = "generate_ok", id = 1 } end)
@@ -87,7 +87,7 @@ describe("test", function()
     assert.matches("taking -w unique-ids", ran.err, 1, true)
     assert.matches("if that is wrong, use -w", ran.err, 1, true)
     assert.matches("handed out more than once", ran.out)
-    assert.equal("x", sh:read("loads"))
+    assert.equal("xx", sh:read("loads")) -- once to plan the network, and once as the node
   end)
 
   it("calls no name unknown that the script assigns", function()
