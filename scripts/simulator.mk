@@ -94,8 +94,9 @@ EMBED = $(BUILD)/embed
 $(BUILD)/embedded.c: $(BUNDLED) $(BUILD)/bundled $(EMBED)
 	@$(EMBED) $(if $(filter $(BUILD)/embed,$(EMBED)),--compile) $(BUILD)/embedded.bin $(BUNDLED) >$@
 
+# A tool of the build needs no hardening, which would make a link with LTO warn.
 $(BUILD)/embed: $(BUILD)/core/main/embed.o $(HOST_LIBRARY) $(BUILD)/lua.libs
-	@$(LINK) -o $@ $< $(HOST_LIBRARY) @$(BUILD)/lua.libs $(SYSTEM_LIBS)
+	@$(filter-out -fhardened,$(LINK)) -o $@ $< $(HOST_LIBRARY) @$(BUILD)/lua.libs $(SYSTEM_LIBS)
 
 $(BUILD)/embedded.o: $(BUILD)/embedded.c core/main/embedded.h core/base/bundle.h
 	@$(PROGRESS)
