@@ -14,7 +14,7 @@ static bool begins_with(struct slice s, struct slice start)
 
 static bool contains(struct slice text, struct slice word)
 {
-  return memmem(text.data, text.length, word.data, word.length) != nullptr;
+  return slice_find(text, word) < text.length;
 }
 
 static struct slice after(struct slice s, size_t count)
