@@ -52,6 +52,7 @@ local workloads = require "sim.workloads"
 ---@field goes_on boolean? the run had a single node, so a failure does not end the search
 ---@field mistakes sim.Mistake[]? the warnings about a custom workload or custom faults
 ---@field has_no_checker boolean? the workload has no checker
+---@field has_compared_replicas boolean? the run has compared the library's replicas
 ---@field is_slow boolean? the run took too long and was stopped, see sim.batch.sweep
 
 --- A warning about a mistake in one of the user's files, such as a custom workload. `test` shows
@@ -85,7 +86,8 @@ end
 local function summarize(run)
   local outcome = { fingerprint = run.fingerprint, operations = #run.history, sometimes = {},
     messages = run.results.net.all["msg-count"], nodes = #run.opts.nodes,
-    workload = run.workload, has_no_checker = not workloads.has_checker(run.workload) or nil }
+    workload = run.workload, has_no_checker = not workloads.has_checker(run.workload) or nil,
+    has_compared_replicas = run.has_compared_replicas }
   local effective = timeline.effective(run)
   outcome.outage = math.floor(timeline.longest(lists.filter(effective, function(window)
     return window.cut or window.silenced

@@ -62,6 +62,7 @@ local workloads = require "sim.workloads"
 ---@field doubts sim.Doubts[]
 ---@field checker-error string? an error that the checker raised, with its seed
 ---@field no-checker boolean? true if the workload has no checker
+---@field compared-replicas boolean? true if such a search has compared replicas in some run
 ---@field checklist sim.Cell[]
 ---@field styles sim.StrategyCount[]
 ---@field requested string[] the faults that the user has named
@@ -104,6 +105,7 @@ local PART = schema.object({
   ["slow-seeds"] = schema.list(integer), ["cannot-judge"] = text, tried = tried.schema,
   doubt = text, ["checker-error"] = text, checklist = cells.schema, requested = schema.list(text),
   ["longest-outage"] = integer, ["challenge-seeds"] = integer, ["no-checker"] = schema.boolean,
+  ["compared-replicas"] = schema.boolean,
   survey = text, largest = schema.object({ nodes = integer, operations = integer }),
   styles = schema.list(schema.object({ name = text, seeds = integer }, { ["why-off"] = text })),
   doubts = schema.list(schema.object({ kind = text, seeds = integer, seed = integer, text = text,
@@ -179,6 +181,7 @@ local function add(self, more)
   self["cannot-judge"] = self["cannot-judge"] or more["cannot-judge"]
   self["checker-error"] = self["checker-error"] or more["checker-error"]
   self["no-checker"] = self["no-checker"] or more["no-checker"]
+  self["compared-replicas"] = self["compared-replicas"] or more["compared-replicas"]
   if more.largest then
     local own = self.largest or more.largest
     self.largest = { nodes = math.max(own.nodes, more.largest.nodes),
@@ -252,6 +255,7 @@ function totals.add(self, seed, outcome, origin)
     ["longest-outage"] = verdict.valid == true and outcome.outage or nil,
     styles = { { name = origin.style, seeds = 1 } },
     ["no-checker"] = outcome.has_no_checker,
+    ["compared-replicas"] = outcome.has_no_checker and outcome.has_compared_replicas,
     ["checker-error"] = outcome.checker_error
       and ("in seed %d, %s"):format(seed, outcome.checker_error),
     doubts = { outcome.doubt and { kind = verdict.kind, seeds = 1, seed = seed,
@@ -341,7 +345,7 @@ totals.THOROUGH = 300
 ---@param self sim.Totals
 ---@return string
 local function scope_of(self)
-  return self["no-checker"] and "; " .. workloads.ONLY_CHECKED or ""
+  return self["no-checker"] and "; " .. workloads.only_checked(self["compared-replicas"]) or ""
 end
 
 --- Whether a failure can be shrunk. The shrinker needs runs that repeat exactly.

@@ -17,6 +17,7 @@ local FACTS = {
   "opts", "layout", "workload", "rules", "workload_opts", "script", "command", "policy", "timeout",
   "world", "cluster", "workers", "client_of", "programs",
   "history", "events", "incidents", "faults", "fault_origins", "problems", "warnings", "broken",
+  "has_compared_replicas",
   "has_recovered", "has_no_read_back", "contents", "census", "views", "reloads", "leniencies",
   "start_us", "duration_us", "counts", "journal", "drops", "fingerprint", "waited", "dead_tasks",
   "spread", "picture", "measures", "measure_pictures", "groups", "pending", "services",

@@ -139,6 +139,7 @@
 ---   turns into `wait`
 ---@field slow_reply sim.SlowReply? a reply that arrived in a repeat with a longer time-out
 ---@field challenge string? the name of the challenge whose limits apply
+---@field has_compared_replicas true? true if sim.run.recovery.replicas has reached an answer
 ---@field has_recovered true? true if a recovery check has excused the kinds of operations that
 ---   never succeeded in the load
 ---@field has_no_handlers true? true if the first node is a script that handles no type of message

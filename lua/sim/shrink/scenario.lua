@@ -56,8 +56,9 @@ function scenario.with_options(self, changes)
   return copy(self, { opts = description.vary(self.opts, changes) })
 end
 
---- A scenario without an option. A list of faults replaces the options that have drawn them, so
---- those go too. Otherwise a kill that is long gone would still imply --disk.
+--- Returns a scenario without an option. If the scenario lists its faults, this also removes the
+--- options that generated them. Otherwise `--nemesis kill` would imply --disk, even if no kill is
+--- left in the list.
 ---@param self sim.Scenario
 ---@param name string
 ---@return sim.Scenario

@@ -119,6 +119,7 @@ local KEPT_IF_THERE = {
   unanswered = unanswered.schema, mute_nodes = mute_nodes.schema,
   late_replies = late_replies.schema, ignored_cas = ignored_cas.schema,
   date = text, verdict = text, fingerprint = text, interrupted = schema.exactly(true),
+  has_compared_replicas = schema.exactly(true),
   has_recovered = schema.exactly(true), has_no_read_back = schema.exactly(true),
   has_link_latencies = schema.exactly(true),
   stale_reads = schema.list(object({ node = text, time_us = integer, key = text, seen = text,

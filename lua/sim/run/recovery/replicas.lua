@@ -70,6 +70,7 @@ end
 ---@param run sim.Driver
 ---@param why string
 local function warn(run, why)
+  run.has_compared_replicas = nil
   warnings.add(run.warnings, "checks off", "whether the replicas agree", nil, why)
 end
 
@@ -275,6 +276,7 @@ function replicas.attempt(run)
     end
     return true
   end
+  run.has_compared_replicas = true -- unless a step below warns that it could not
   local differences = look(run) or {}
   local final = differences[1] and not has_failed(run) and wait_until_quiet(run, differences)
   if final and final.window and (run.opts.loss or 0) > 0 then

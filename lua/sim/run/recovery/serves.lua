@@ -63,7 +63,7 @@ local function first_stuck(run, probes)
 end
 
 -- Returns a probe of a generated workload whose kind has worked in the run, but which no node has
--- answered with anything but error 11 so far. That may be a leak, or a store that is rightly full.
+-- answered with anything but error 11 so far. That may be a leak, or just a store that is full.
 ---@param run sim.Driver
 ---@param probes sim.Probe[]
 ---@return sim.Probe?

@@ -170,7 +170,7 @@ local function good(run, decision)
     text = ("nothing is wrong in %s, which is too little for %s"):format(
       format.count(#run.history, "operation"), checker_of(run))
   elseif not workloads.has_checker(run.workload) then
-    text = workloads.ONLY_CHECKED
+    text = workloads.only_checked(run.has_compared_replicas)
   else
     text = words[run.workload].good(run.results.workload, records.for_workload(run))
   end

@@ -50,7 +50,7 @@ describe("a generated workload", function()
     for _, command in ipairs({ "test --no-report --time-limit 2 ", "explore --seeds 30 " }) do
       local found = verdict(command .. words)
       assert.equal("VALID", found.mark)
-      assert.matches("only errors, invariants and replicas were checked", found.headline)
+      assert.matches("only errors and invariants were checked", found.headline)
     end
     assert.matches("only errors.*has the same results", sim("check").out)
     sh:write("correct_workload.lua", (text:gsub("%-%- function.-\n%-%- end", function(comment)
@@ -58,6 +58,17 @@ describe("a generated workload", function()
     end)))
     assert.equal("the checker found nothing wrong",
       verdict("test --no-report --time-limit 2 " .. words).headline)
+  end)
+
+  it("says that replicas were checked only if it has compared some", function()
+    local words = generate("shares", [[local total = require("hearsay.crdt.g_counter").new()
+      require("hearsay.crdt.gossip").start(total, { durable = false })
+      node.on("add", function() total:add(1) return { type = "add_ok" } end)]])
+    for _, command in ipairs({ "test --no-report --time-limit 2 ", "explore --seeds 40 " }) do
+      assert.matches("only errors, invariants and replicas were checked",
+        verdict(command .. words).headline)
+    end
+    assert.matches("invariants and replicas.*has the same results", sim("check").out)
   end)
 
   it("lets a request wait for another client, unless the user says that none does", function()
