@@ -2,6 +2,6 @@
 #ifndef HEARSAY_BASE_VERSION_H
 #define HEARSAY_BASE_VERSION_H
 
-#define HEARSAY_VERSION "0.18.0"
+#define HEARSAY_VERSION "0.19.0"
 
 #endif
