@@ -38,7 +38,7 @@ end
 
 -- A step is a section with a script, and the first command that runs it.
 local function tutorial(examples)
-  local text = read("challenges/TUTORIAL.md"):gsub("\\\n%s*", ""):gsub("\n## ", "\0")
+  local text = read("lua/docs/tutorial.md"):gsub("\\\n%s*", ""):gsub("\n## ", "\0")
   for section in text:gmatch("%z([^\0]+)") do
     local number, title = section:match("^(%d+)%. ([^\n]+)")
     local name, code = section:match("\n```lua (%S+)\n(.-)```")

@@ -85,7 +85,7 @@ $(EXECUTABLES): NO_DEBUG_INFO = $(if $(SAN),,-Wl$(comma)-S)
 # The files inside the executable: see core/base/bundle.h, and lua/sim/base/assets.lua to read them.
 BUNDLED = $(shell { find lua challenges -type f ! -name '.*' ! -name Cargo.lock \
   ! -path 'lua/playground/*' ! -path '*/node_modules/*'; printf '%s\n' $(OTHER_PAGES); } | LC_ALL=C sort)
-OTHER_PAGES = README.md .github/CONTRIBUTING.md lua/playground/README.md vendor/README.md \
+OTHER_PAGES = README.md .github/CONTRIBUTING.md vendor/README.md \
   $(shell find core tests -name README.md ! -path '*/node_modules/*' | LC_ALL=C sort)
 
 # A build for another system names one that runs here. Its Lua may differ, so it makes no bytecode.

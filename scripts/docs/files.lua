@@ -1,6 +1,6 @@
 --- The reference and the editor's types, made from the doc comments: `make docs` writes
--- lua/README.md, lua/api and lua/types. tests/project/docs/reference_spec.lua checks that they are
--- up to date.
+-- lua/docs/api.md, lua/docs/api and lua/types. tests/project/docs/reference_spec.lua checks that
+-- they are up to date.
 -- @module docs.files
 
 local comments = require "docs.comments"
@@ -203,7 +203,7 @@ end
 
 --- Writes them.
 function files.write()
-  os.execute("mkdir -p lua/api lua/types/hearsay/gossip lua/types/hearsay/crdt "
+  os.execute("mkdir -p lua/docs/api lua/types/hearsay/gossip lua/types/hearsay/crdt "
     .. "lua/types/hearsay/clock lua/types/sim/base")
   for _, file in ipairs(files.texts()) do
     local out = assert(io.open(file.path, "w"))

@@ -30,7 +30,7 @@ local folder = shell.output("mktemp -d /run/cut-links.XXXXXX") -- it ends with t
 ---@param name string
 ---@return string
 local function from_tutorial(name)
-  local source = shell.read("challenges/TUTORIAL.md"):match("\n```lua " .. name .. "\n(.-)```")
+  local source = shell.read("lua/docs/tutorial.md"):match("\n```lua " .. name .. "\n(.-)```")
   local file <close> = assert(io.open(folder .. "/" .. name, "w"))
   assert(file:write(source))
   return folder .. "/" .. name

@@ -12,7 +12,7 @@ local lists = require "sim.base.lists"
 ---@field about string
 ---@field part string the heading under which the index lists the page
 
-local manual = { INDEX = "lua/docs/README.md", API = "lua/README.md" }
+local manual = { INDEX = "lua/docs/README.md", API = "lua/docs/api.md" }
 
 -- The topic of the page that describes all workloads and services. `help` also accepts the name of
 -- each of its sections, such as broadcast.

@@ -39,7 +39,7 @@ local SATURATION, LENGTH_EFFECT = 1.2, 0.5 -- k1 and b of BM25
 local USUAL_LENGTH = 120 -- stems in a section
 
 -- Factors for pages that few readers of `help` look for.
-local FOR_DETAILS = 0.8 -- the API reference, and other pages beside the code
+local FOR_DETAILS = 0.8 -- the API reference
 local FOR_CONTRIBUTORS = 0.6
 local FOR_CHANGELOG = 0.6 -- it mentions most subjects, but explains none
 
@@ -118,7 +118,7 @@ end
 local function page_factor(page)
   return page.part == CONTRIBUTORS and FOR_CONTRIBUTORS
     or page.topic == CHANGELOG and FOR_CHANGELOG
-    or not page.path:find("^lua/docs/") and FOR_DETAILS or 1
+    or page.path:find("^lua/docs/api") and FOR_DETAILS or 1
 end
 
 -- Returns whether a label or a passage of a section has the words of a query in a row.

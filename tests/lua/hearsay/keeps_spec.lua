@@ -144,7 +144,7 @@ describe("after a restart without a disk", function()
   end
 
   it("the example of crdt.map keeps the cluster's value in place of its default", function()
-    local example = shell.read("lua/api/hearsay.crdt.map.md"):match("```lua\n(.-)```")
+    local example = shell.read("lua/docs/api/hearsay.crdt.map.md"):match("```lua\n(.-)```")
     local nodes = testing.start(sh:write("shop.lua", example .. [[
       node.on("dark", function() shop:put("theme", "dark") return { type = "dark_ok" } end)]]),
       { nodes = 2, latency = 10 })

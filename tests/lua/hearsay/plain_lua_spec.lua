@@ -59,7 +59,7 @@ describe("the two results of set:since", function()
   it("break next, and the reference says so", function()
     assert.has_error(function() return next(require("hearsay.seen").new({ 7 }):since(1)) end)
     assert.matches("`next(set:since(v))` takes the count for a key",
-      shell.read("lua/api/hearsay.seen.md"), 1, true)
+      shell.read("lua/docs/api/hearsay.seen.md"), 1, true)
   end)
 end)
 

@@ -34,7 +34,7 @@ local function examples_of(path)
   return found
 end
 
-local PAGES = shell.lines(shell.output("ls lua/api/*.md"))
+local PAGES = shell.lines(shell.output("ls lua/docs/api/*.md"))
 
 -- The modules that an example uses without requiring them.
 local function requires(text)

@@ -140,7 +140,7 @@ local function check_modules(text, complain)
   for name in text:gmatch("require[ (]*\"(%l+%.[%l_.]+)\"") do
     local path = "lua/" .. name:gsub("%.", "/")
     if not exists(path) and not exists(path .. ".lua")
-      and not exists("lua/api/" .. name .. ".md") then
+      and not exists("lua/docs/api/" .. name .. ".md") then
       complain("there is no module " .. name)
     end
   end

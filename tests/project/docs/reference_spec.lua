@@ -64,7 +64,7 @@ describe("the reference", function()
       assert(os.rename(file.path, file.path), file.path .. " is not there: run `make docs`")
       assert(shell.read(file.path) == file.text, file.path .. " is out of date: run `make docs`")
     end
-    for _, path in ipairs(lines_of("find lua/types lua/api -type f")) do
+    for _, path in ipairs(lines_of("find lua/types lua/docs/api -type f")) do
       assert(made[path], path .. " belongs to no module")
     end
   end)

@@ -6,10 +6,9 @@ local isolation = dofile("tests/helpers/isolation.lua")
 local page = dofile("tests/project/docs/page.lua")
 local shell = dofile("tests/helpers/shell.lua")
 
--- The specs of tests/live run these pages.
-local NEEDS_NATS = { ["lua/docs/clusters.md"] = true, ["lua/docs/testing.md"] = true }
-
-local FIGURES = "tests/project/bench/README.md"
+-- tutorial_spec.lua and the specs of tests/live run these pages.
+local RUN_ELSEWHERE = { ["lua/docs/clusters.md"] = true, ["lua/docs/testing.md"] = true,
+  ["lua/docs/tutorial.md"] = true }
 
 local function shows_output(path)
   local previous
@@ -23,8 +22,8 @@ local function shows_output(path)
 end
 
 describe("the simulator's page", function()
-  for _, path in ipairs(shell.lines(shell.output("ls lua/docs/*.md " .. FIGURES))) do
-    if shows_output(path) and not page.needs_servers(path) and not NEEDS_NATS[path] then
+  for _, path in ipairs(shell.lines(shell.output("ls lua/docs/*.md"))) do
+    if shows_output(path) and not page.needs_servers(path) and not RUN_ELSEWHERE[path] then
       it(path .. " shows what its commands print", function()
         if isolation.obstacle() then
           return pending(isolation.obstacle())

@@ -41,7 +41,7 @@ end
 
 local function has_page(module)
   return assets.read(module == "sim.server" and "lua/docs/servers.md"
-    or "lua/api/" .. module .. ".md") ~= nil
+    or "lua/docs/api/" .. module .. ".md") ~= nil
 end
 
 it("the manual has each module that a file from `new` requires", function()

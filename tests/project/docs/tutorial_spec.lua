@@ -13,7 +13,7 @@ describe("the tutorial", function()
     if not page.has_terminal then
       return pending("needs the program script of util-linux, for a terminal")
     end
-    assert.equal(14, page.run("challenges/TUTORIAL.md"))
+    assert.equal(14, page.run("lua/docs/tutorial.md"))
   end)
 end)
 

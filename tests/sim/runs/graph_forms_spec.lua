@@ -158,7 +158,7 @@ describe("the graph of a script", function()
     if isolation.obstacle() then
       return pending(isolation.obstacle())
     end
-    local text = shell.read("challenges/TUTORIAL.md"):match("```lua batch.lua\n(.-)```")
+    local text = shell.read("lua/docs/tutorial.md"):match("```lua batch.lua\n(.-)```")
     for word, links in pairs({ ['"table.lua"'] = OWN, ['"links.txt"'] = OWN, [ONE_WAY] = TREE,
       ['"given"'] = LINE }) do
       assert.equal(links, (HOSTS.spec(sh:write("batch.lua", (text:gsub('"grid"', word))))))

@@ -1,4 +1,4 @@
--- Published bugs of unchanged servers. tests/project/bench/README.md has the score.
+-- Published bugs of unchanged servers. lua/docs/figures.md has the score.
 --
 --   program   must be there. Without `conda` it is Debian 12's, and `version` says which that is.
 --             An application has none; its libraries come from npm
