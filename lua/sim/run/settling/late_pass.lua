@@ -3,7 +3,7 @@
 --- final reads.
 ---
 --- A run in real time cannot be repeated, and a run of servers would take minutes. They keep their
---- pass without a proof.
+--- pass without a proof, and say that this check is off.
 
 local histories = require "sim.record.history"
 local proof = require "sim.run.settling.proof"
@@ -50,16 +50,18 @@ function late_pass.review(run)
   if not pass or run.is_control then
     return
   end
-  local refutation = engine.is_virtual and not engine.server and refute(run, pass)
+  local can_repeat = engine.is_virtual and not engine.server
+  local refutation = can_repeat and refute(run, pass)
   if refutation and refutation.needs_reads then
     run.history, run.duration_us, run.settled = pass.history, pass.duration_us, refutation
     run.round, run.checked = nil, nil
     return
   end
   warnings.add(run.warnings, "late values", "the final reads", nil, pass.warning)
-  if refutation then
+  if refutation or not can_repeat then
     warnings.add(run.warnings, "checks off", "whether the values also come without reads", nil,
-      "the run that tests this did not reach its end")
+      can_repeat and "the run that tests this did not reach its end"
+        or "that needs a second run, with a --quiet-time that outlasts their delay")
   end
 end
 
