@@ -8,10 +8,11 @@ local SCRIPT = [[
   local node = require "hearsay"
   local p = node.parameters({ snapshot = 1000, padding = 0 }, ...)
   local state, shortage = { started = 0, ended = 0, padding = ("x"):rep(p.padding) }, nil
+  local TOO_MUCH = (2 << 30) - 1 -- bytes; fails at once, without filling the memory
   local shortages = {
-    memory = function() return ("x"):rep(3 << 29) end,
-    caught = function() pcall(string.rep, "x", 3 << 29) end,
-    wrapped = function() error("no room: " .. select(2, pcall(string.rep, "x", 3 << 29))) end,
+    memory = function() return ("x"):rep(TOO_MUCH) end,
+    caught = function() pcall(string.rep, "x", TOO_MUCH) end,
+    wrapped = function() error("no room: " .. select(2, pcall(string.rep, "x", TOO_MUCH))) end,
   }
   local group = require("hearsay.raft").start {
     apply = function()
