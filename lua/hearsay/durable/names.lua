@@ -1,5 +1,5 @@
 --- Holds the names in the store's file against those that the script keeps: it renames and drops
---- objects, and refuses data that the script would ignore.
+--- objects, and refuses data that the script would ignore, except after a rollback.
 ---
 --- A rename or a drop is first committed as a *note*, and only then are the old entries removed. A
 --- start after a crash in between finds the note, and removes them then.
@@ -7,6 +7,7 @@
 local file = require "hearsay.durable.file"
 local json = require "hearsay.json"
 local node = require "hearsay"
+local runs = require "hearsay.durable.runs"
 local shelves = require "hearsay.durable.shelf"
 
 -- No object has this key, since a name cannot be empty.
@@ -14,14 +15,17 @@ local NOTES = " notes"
 
 local UNCLAIMED = '%s has the object "%s", which this script does not keep. If you have renamed '
   .. 'it, write durable.keep("NEW", object, { was = "%s" }). To delete it, write durable.drop("%s")'
+  .. ". If it belongs to another service, give each its own --cluster or --data"
 local NOT_DURABLE = 'this node has stored data in %s ("%s"), but `durable` is off, so it would '
   .. "ignore that data. Turn it on, or move the file away"
 
---- Says that the entries of some keys are obsolete, or that a file of release 0.18.0 is imported.
+--- Says that the entries of some keys are obsolete, that a file of release 0.18.0 is imported, or
+--- that a script has started.
 ---@class hearsay.durable.names.Note
 ---@field ends? table<string, integer> for each key, the offset after its obsolete entries
 ---@field imported? string the file's name
 ---@field last? integer the last offset in that file
+---@field run? hearsay.durable.runs.Run
 
 local names = {}
 
@@ -80,14 +84,13 @@ local function remove(stored, name, key, heir)
   remove_obsolete(stored, note)
 end
 
--- Returns the shelf that an object of the file belongs on, or nil if the script drops it. Raises if
--- the script would ignore or misread the object.
+-- Returns the shelf that an object of the file belongs on, if any. Raises if the script would
+-- misread the object.
 ---@param stored hearsay.durable.file.File
 ---@param key string
 ---@param by_name table<string, hearsay.durable.shelf.Shelf?>
----@param dropped table<string, true?>
 ---@return hearsay.durable.shelf.Shelf?
-local function owner_of(stored, key, by_name, dropped)
+local function owner_of(stored, key, by_name)
   local name, kind = key:match("^(.*) (.*)$")
   local owner = by_name[name]
   for _, other in ipairs(require("hearsay.sorted").keys(by_name)) do
@@ -98,10 +101,7 @@ local function owner_of(stored, key, by_name, dropped)
       owner = by_name[other]
     end
   end
-  if not owner and not dropped[name] then
-    error(node.has_disk and UNCLAIMED:format(file.NAME, name, name, name)
-      or NOT_DURABLE:format(file.NAME, name), 0)
-  elseif owner and owner.form.kind ~= kind then
+  if owner and owner.form.kind ~= kind then
     error(('"%s" in %s has the state of another type: it is of the kind %s, not %s. Keep the new '
       .. 'object under another name. To delete the old one, write durable.drop("%s")')
       :format(name, file.NAME, kind, owner.form.kind, name), 0)
@@ -112,27 +112,50 @@ local function owner_of(stored, key, by_name, dropped)
   return owner
 end
 
+-- Raises unless the script may ignore a stored object.
+---@param name string
+---@param earlier hearsay.durable.runs.Run[]
+---@param own hearsay.durable.runs.Run
+local function check_unclaimed(name, earlier, own)
+  if not node.has_disk then
+    error(NOT_DURABLE:format(file.NAME, name), 0)
+  elseif not runs.is_later_addition(earlier, own, name) then
+    error(UNCLAIMED:format(file.NAME, name, name, name), 0)
+  end
+  node.log('hearsay: %s has the object "%s" of a later script, which stays as it is', file.NAME,
+    name)
+end
+
 --- Applies the script's renames and drops. If it refuses any object, it changes none.
 ---@param stored hearsay.durable.file.File
 ---@param by_name table<string, hearsay.durable.shelf.Shelf?> the objects that the script keeps
 ---@param dropped table<string, true?>
 ---@return boolean has_objects whether the file had any
 function names.settle(stored, by_name, dropped)
+  local earlier, own = {}, runs.own(by_name)
   for _, note in ipairs(names.notes(stored)) do
     remove_obsolete(stored, note)
+    earlier[#earlier + 1] = note.run
   end
   local keys, owners = {}, {}
   for _, key in ipairs(stored:keys()) do
     if key ~= NOTES and stored:has_pieces(key) then
+      local name = key:match("^(.*) ")
       table.insert(keys, key)
-      owners[key] = owner_of(stored, key, by_name, dropped)
+      owners[key] = owner_of(stored, key, by_name)
+      if not owners[key] and not dropped[name] then
+        check_unclaimed(name, earlier, own)
+      end
     end
   end
   for _, key in ipairs(keys) do
     local name, owner = key:match("^(.*) "), owners[key]
-    if not owner or owner.name ~= name then
+    if owner and owner.name ~= name or not owner and dropped[name] then
       remove(stored, name, key, owner)
     end
+  end
+  if not earlier[1] or earlier[#earlier].script ~= own.script then
+    names.commit(stored, { run = own })
   end
   return keys[1] ~= nil
 end

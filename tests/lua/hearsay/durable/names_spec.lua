@@ -48,6 +48,39 @@ describe("a node with stored objects", function()
     assert.matches("it is empty, so its data is gone", lab.boot(old, { [lab.STORE] = "" }))
   end)
 
+  describe("after a script that has added an object", function()
+    local ADDED = script() .. [[ local hits = durable.keep("hits", crdt.g_counter.new())
+      on("hit", function() hits:add(1) return hits:value() end)]]
+    local FIRST = script() .. ' durable.keep("unused", crdt.g_counter.new())'
+
+    before_each(function()
+      old = lab.deploy(old, ADDED .. ' durable.keep("unused", crdt.g_counter.new())')
+      lab.ask(old, "hit")
+      old:run(1)
+    end)
+
+    it("can be rolled back, and keeps that object for the next deployment", function()
+      local nodes, why = lab.deploy(old, FIRST)
+      assert.is_nil(why)
+      assert.same(ONE, lab.ask(nodes, "read"))
+      assert.matches('"hits" of a later script', nodes:log("n0"))
+      nodes:restart("n0")
+      lab.ask(nodes, "add")
+      assert.equal(2, lab.ask(lab.deploy(nodes, ADDED), "hit"))
+    end)
+
+    it("refuses an edited script without that object, and one without a disk", function()
+      assert.matches('has the object "hits"', refusal(FIRST .. " local _ = seen.new()"))
+      assert.matches("`durable` is off", refusal(FIRST, { args = { durable = false } }))
+    end)
+
+    it("refuses a rollback across a rename", function()
+      old = lab.deploy(old, RENAMED .. ' durable.drop("hits")')
+      old:run(1)
+      assert.matches('has the object "b"', select(2, lab.deploy(old, FIRST)))
+    end)
+  end)
+
   it("renames them, and back again", function()
     local nodes = lab.deploy(old, RENAMED)
     assert.same(ONE, lab.ask(nodes, "read"))
