@@ -108,13 +108,23 @@ function GCounter:value(surplus)
   return sum
 end
 
+-- A script that adds under node.id may look for its share under that name. It would get nil, and
+-- send its peers nothing.
+local WITHOUT_NODE_ID = { __index = function(_, name)
+  if replica.is_node_id(name) and require("hearsay.internal.misuse").is_users_call(2) then
+    error("a counter's state has no count under node.id, since each start of a node counts under "
+      .. "a new name. Send the state that `add` returns, or the whole state", 2)
+  end
+end }
+
 --- Returns the counts of all replicas.
 -- @treturn table replica to count
 function GCounter:state(surplus)
   if surplus ~= nil then
     expect.no_more("g_counter:state", surplus)
   end
-  return self.vector:state()
+  local state = self.vector:state()
+  return replica.has_added_as_node and setmetatable(state, WITHOUT_NODE_ID) or state
 end
 
 --- Whether something is the state of a counter.

@@ -15,6 +15,8 @@ local replica = {
   --- The place in the store of each object that hearsay.durable stores.
   ---@type table<any, hearsay.durable.shelf.Shelf?>
   shelves = setmetatable({}, { __mode = "k" }),
+  --- Whether the script has given a counter's `add` the name node.id.
+  has_added_as_node = false,
 }
 
 local shelves, note_effect = replica.shelves, intake.note_effect
@@ -205,7 +207,7 @@ function replica.name_and_delta(where, object, name, delta, surplus)
   elseif delta == nil and (life or node_id()) then
     name, delta = nil, name
   elseif name and name == (known_id or node_id()) then
-    name = nil
+    name, replica.has_added_as_node = nil, true
   elseif type(name) ~= "string" then
     expect.that(where, false, "a replica's id, a string", name,
       "After init, a node passes only the delta")

@@ -166,6 +166,20 @@ describe("after a restart,", function()
   end
 end)
 
+it("a script that adds under node.id cannot look for its share under that name", function()
+  local nodes = testing.start([[
+    local node, total = require "hearsay", require("hearsay.crdt.g_counter").new()
+    node.on("add", function() return { type = "add_ok", delta = total:add(node.id, 1) } end)
+    node.on("share", function(msg)
+      return { type = "share_ok", share = total:state()[msg.body.of], all = total:state() }
+    end)]], { strict = false })
+  assert(nodes:ask("n0", { type = "share", of = "n0" }))
+  local delta = assert(nodes:ask("n0", { type = "add" })).delta
+  assert.same(delta, assert(nodes:ask("n0", { type = "share", of = "n1" })).all)
+  assert.matches(":4: a counter's state has no count under node.id",
+    select(2, nodes:ask("n0", { type = "share", of = "n0" })).text)
+end)
+
 it("outside a node, a change needs the name of its replica", function()
   assert.error_matches(function() require("hearsay.crdt.or_set").new():add("milk") end,
     "expected a replica's id.*After init, a node may leave out the id")
