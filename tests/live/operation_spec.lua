@@ -369,6 +369,20 @@ describe("a host of ./live", function()
     await_report()
   end)
 
+  it("restarts a script whose start has failed after a wait", function()
+    local script = sh:write("needs.lua", [[local node = require "hearsay"
+      node.on_init(function()
+        node.sleep(0.01)
+        assert(io.open("config")):close()
+      end)
+      node.on("ping", function() return { type = "ping_ok" } end)]])
+    local cluster = machines.cluster("needs", { nodes = 1,
+      program = machines.NODE .. " " .. script })
+    cluster:boot("a", "--restart"):said("starts again")
+    sh:write("needs/a/config", "")
+    assert.equal("ping_ok", cluster:insist("n0", { type = "ping" }).type)
+  end)
+
   it("is not healthy while a part of its script does not serve", function()
     local cluster = machines.cluster("serving", { nodes = 1, program = SCRIPT })
     local host = cluster:boot_all({ "a" }, "--restart").n0

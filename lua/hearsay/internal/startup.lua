@@ -9,7 +9,7 @@
 ---
 --- If one of the functions raises an error, the node may lack its data, so it never serves. Its
 --- timers and tasks stop too: they could store that wrong state, or keep the node in a role such as
---- Raft's leader.
+--- Raft's leader. Under a live host the process then ends, so that it can be restarted.
 
 local cluster = require "hearsay.internal.cluster"
 local codes = require "hearsay.codes"
@@ -170,7 +170,7 @@ local function refuse_old_files()
   end
   local names = {}
   for name in (host.find_logs("data") .. host.find_logs("cells")):gmatch("[^\0]+") do
-    if name:find("%.log$") or not name:find(".", 1, true) then -- not a copy, such as set.log.bak
+    if not name:find("%.log.") then -- not a copy, such as set.log.bak
       table.insert(names, name)
     end
   end

@@ -71,6 +71,12 @@ describe("the files of release 0.18.0", function()
     end
   end)
 
+  it("are refused whatever their names end in", function()
+    local nodes = lab.start('durable.keep("set", seen.new())')
+    assert.matches("set.db has an object of release 0.18.0",
+      lab.boot(nodes, { ["set.db"] = files["set.log"] }))
+  end)
+
   it("are found by `was` after such a refusal, and beside a backup", function()
     local script = [[local set = durable.keep("new", seen.new(), { was = %s })
       set:add(9)
