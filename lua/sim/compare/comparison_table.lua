@@ -195,7 +195,11 @@ end
 ---@return sim.compare.Table
 function comparison_table.of(compared)
   local goal, groups, choices = compared.goal, compared.groups, compared.choices
-  local has_choices, lines = standings.has_choices(groups), standings.lines(groups)
+  local lines = standings.lines(groups)
+  -- Graph files of different sizes are choices too, although each may be alone in its group.
+  local has_choices = lists.find(lines, function(line)
+    return rows_of.choice_id(line.row) ~= rows_of.choice_id(lines[1].row)
+  end) ~= nil or standings.has_choices(groups)
   local columns = columns_of(compared, lines)
   local function section_of(group)
     return { title = group.title, lines = lists.map(group.lines, function(line)

@@ -32,6 +32,8 @@ describe("graph files in a comparison", function()
     assert.equal(EXPECTED, summary("ring,./four.csv,./links.csv"))
     assert.matches("with 3 nodes.*with 4 nodes",
       sim("compare --merge store/comparisons/latest").out)
+    assert.matches("with 3 nodes%s+./links.csv.*with 4 nodes%s+./four.csv",
+      sim("compare gossip.lua topology=./links.csv,./four.csv" .. BRIEF).out)
   end)
 
   it("give all rows the nodes that a fault names", function()
