@@ -47,6 +47,7 @@
 ---| "keeps refusing"
 ---| "ignored"
 ---| "mostly fails"
+---| "rejected requests"
 ---| "restarted"
 ---| "unclean shutdown"
 ---| "crashed child"
@@ -212,6 +213,8 @@ return {
     except = { search = "VALID" },
     meaning = "without any fault, most requests failed, or most of one kind, in the whole run "
       .. "or from some time on" },
+  { code = "rejected requests", class = "gap", mark = "DOUBT",
+    meaning = "a node answered a valid request of our workload with error 12" },
   { code = "restarted", class = "crash", mark = "DOUBT", traits = { "survived exit" },
     meaning = "a server's program exited after a fault, and `restart` started it again" },
   { code = "unclean shutdown", class = "crash", mark = "DOUBT", traits = { "survived exit" },

@@ -101,6 +101,7 @@ return {
   ["unread node"] = {},
   ["empty register"] = {},
   ["few answers"] = {},
+  ["rejected requests"] = {},
   ["over the limits"] = { phrase = timing.limits, evidence = timing.missed_limit,
     topic = "missed limit" },
   ["logged problem"] = { evidence = nodes.logged, topic = "problem" },

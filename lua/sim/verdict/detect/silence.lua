@@ -2,6 +2,7 @@
 --- let almost no operation succeed.
 
 local answers = require "sim.record.answers"
+local extension = require "sim.base.extension"
 local format = require "sim.base.format"
 local frozen = require "sim.record.frozen"
 local idle = require "sim.options.idle"
@@ -18,6 +19,7 @@ local MIN_OPERATIONS = 10 -- a failure rate over fewer operations is not meaning
 -- operations may have failed.
 local MIN_DECLINE, FEW = 0.1, 0.1
 local MANY_PLANNED = 200 -- only a run that planned this many operations can have "few answers"
+local MALFORMED = 12
 
 ---@param run sim.Run
 ---@param op sim.Operation
@@ -141,6 +143,26 @@ local function count_answers(run, report)
   end
 end
 
+-- Reports requests that a node has called malformed. Our workloads send none, so that node serves
+-- only a part of its workload, and the checker never sees the rest.
+---@param run sim.Run
+---@param report sim.Report
+local function find_rejections(run, report)
+  if extension.is_file(run.workload) or run.opts.load then
+    return
+  end
+  local rejected = lists.filter(frozen.original(run.history), function(op)
+    return op.error and op.error.code == MALFORMED
+  end)
+  local first = rejected[1]
+  if first then
+    local why = first.error.text and ": " .. format.cut(format.clean(first.error.text), 100) or ""
+    report("rejected requests", { node = first.node, location = first.f, evidence = {
+      summary = ("%s got error 12%s"):format(
+        format.count(#rejected, "valid request", "valid requests"), why) } })
+  end
+end
+
 ---@param run sim.Run
 ---@param report sim.Report
 return function(run, report)
@@ -165,4 +187,5 @@ return function(run, report)
   elseif timeline.effective(run)[1] then
     count_answers(run, report)
   end
+  find_rejections(run, report)
 end
