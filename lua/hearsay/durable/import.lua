@@ -18,9 +18,10 @@ local DATA, CHUNKS = "data", "cells"
 -- after a rollback it refuses to start, and does not serve an empty state.
 local MOVED = "-0.18"
 
-local UNCLAIMED = "%s has an object of release 0.18.0, which this script does not keep. If you "
-  .. 'have renamed it, write durable.keep("NEW", object, { was = "%s" }). To delete it, write '
-  .. 'durable.drop("%s"). Move a backup out of the folder, and open a log of your own in on_init'
+local UNCLAIMED = "%s has an object of release 0.18.0, which this script does not keep. If it "
+  .. "is a log of your own, open it in on_init. If it is a backup, or belongs to another service, "
+  .. 'move it away. If you have renamed it, write durable.keep("NEW", object, { was = "%s" }). To '
+  .. 'delete it, write durable.drop("%s")'
 
 local import = {}
 

@@ -6,7 +6,9 @@
 
 local file = require "hearsay.durable.file"
 local json = require "hearsay.json"
+local lists = require "hearsay.internal.lists"
 local node = require "hearsay"
+local old_files = require "hearsay.internal.old_files"
 local runs = require "hearsay.durable.runs"
 local shelves = require "hearsay.durable.shelf"
 
@@ -26,6 +28,7 @@ local NOT_DURABLE = 'this node has stored data in %s ("%s"), but `durable` is of
 ---@field imported? string the file's name
 ---@field last? integer the last offset in that file
 ---@field run? hearsay.durable.runs.Run
+---@field is_fresh? true the store was made in a folder without any file of release 0.18.0
 
 local names = {}
 
@@ -38,6 +41,14 @@ function names.notes(stored)
     table.insert(notes, (json.decode(piece)))
   end
   return notes
+end
+
+--- Whether the folder had no file of release 0.18.0 when the store was made. A log that looks like
+--- one is then the script's own.
+---@param stored hearsay.durable.file.File
+---@return boolean
+function names.is_fresh(stored)
+  return lists.find(names.notes(stored), function(note) return note.is_fresh end) ~= nil
 end
 
 --- Commits a note, together with a copy of an object if that is given.
@@ -155,7 +166,8 @@ function names.settle(stored, by_name, dropped)
     end
   end
   if not earlier[1] or earlier[#earlier].script ~= own.script then
-    names.commit(stored, { run = own })
+    local is_fresh = not earlier[1] and not old_files.find()[1]
+    names.commit(stored, { run = own, is_fresh = is_fresh or nil })
   end
   return keys[1] ~= nil
 end

@@ -141,6 +141,9 @@ end
 --- Raises if one of these files has an object of release 0.18.0 that the script does not drop.
 ---@param file_names string[] logs that the script has not opened
 function store.settle_old_files(file_names)
+  if store.file and names.is_fresh(store.file) then
+    return
+  end
   local why = require("hearsay.durable.import").settle_rest(file_names, dropped, store)
   if why then
     all = {} -- an object that had stored its first state could no longer take over that file

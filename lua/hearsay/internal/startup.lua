@@ -160,22 +160,16 @@ local function load_store()
   end
 end
 
--- Release 0.18.0 kept each object in a log that begins with one of these keys. So may a log of the
--- script, which is why we look only once on_init has had the chance to open its logs. A script
--- that has logs but no store may open them at any time.
+-- Release 0.18.0 kept each object in a log, which may look like a log of the script. That is why we
+-- look only once on_init has had the chance to open its logs. A script that has logs but no store
+-- may open them at any time.
 local function refuse_old_files()
   local _ <close> = guard
   if package.loaded["hearsay.log"] and not package.loaded["hearsay.durable.store"] then
     return
   end
-  local names = {}
-  for name in (host.find_logs("data") .. host.find_logs("cells")):gmatch("[^\0]+") do
-    if not name:find("%.log.") then -- not a copy, such as set.log.bak
-      table.insert(names, name)
-    end
-  end
+  local names = require("hearsay.internal.old_files").find()
   if names[1] then
-    table.sort(names)
     require("hearsay.durable.store").settle_old_files(names)
   end
 end
