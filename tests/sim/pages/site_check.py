@@ -28,6 +28,11 @@ class SiteTest(PageCase):
             self.assertEqual((query, page), (title.split(" ")[0], link.split("#")[0]))
             self.assertIn('id="%s"' % link.split("#")[1], read(page))
 
+    def test_a_shared_link_to_the_first_page_opens_the_playground(self):
+        self.browser.ask("POST", "/url", {"url": "file://%s/index.html#~2.abc" % SITE})
+        self.browser.wait("location.pathname.endsWith('/play.html')")
+        self.assertIn("play.html", self.browser.run("return location.href"))
+
     def test_each_module_has_a_page_with_coloured_code(self):
         self.browser.ask("POST", "/url", {"url": "file://%s/hearsay.gossip.html" % SITE})
         self.assertGreater(self.count(".highlight-lua .kd"), 0)
