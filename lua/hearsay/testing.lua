@@ -41,6 +41,7 @@ local parameters = require "hearsay.internal.parameters"
 local plans = require "sim.network.plan"
 local probe = require "sim.program.probe"
 local program = require "cli.program"
+local replaced_latencies = require "sim.options.replaced_latencies"
 local scope = require "hearsay.scope"
 local script_files = require "hearsay.internal.script_files"
 local script_graph = require "sim.program.script_graph"
@@ -316,6 +317,12 @@ function testing.start(script, options, ...)
   local cluster, why = testing.load(script, setmetatable({ nodes = ids }, { __index = options }))
   if not cluster then
     error(why, 2)
+  end
+  local chosen = lists.filter({ "latency", "latency-dist", "network" }, function(name)
+    return options[name:gsub("-", "_")]
+  end)
+  for _, warning in ipairs(replaced_latencies(cluster.plan, chosen)) do
+    io.stderr:write("hearsay.testing: ", warning, "\n")
   end
   own_services.add_all(cluster, own_services.find(options.services))
   own_services.start_clock(cluster)

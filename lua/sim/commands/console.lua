@@ -10,7 +10,6 @@ local option_table = require "sim.options.table"
 local probe = require "sim.program.probe"
 local program = require "cli.program"
 local prompts = require "sim.console.prompt"
-local replaced_latencies = require "sim.options.replaced_latencies"
 local script_graph = require "sim.program.script_graph"
 local sessions = require "sim.console.session"
 local terminal = require "cli.terminal"
@@ -137,9 +136,6 @@ function console.main(opts)
     terminal.style(opts))
   if not ok then
     failure.raise((sessions.text_of_error(session):gsub("^testing%.start: ", "")))
-  end
-  for _, warning in ipairs(replaced_latencies(session.nodes.cluster.plan, opts.typed)) do
-    io.stderr:write("hearsay: ", warning, "\n")
   end
   local prompt, status = prompts.open(), 0
   if prompt.is_terminal then

@@ -138,7 +138,7 @@ function runs.compare(opts, goal)
   local notes = sweep.notes(opts.args, opts.parameter_count or 0, source)
   for _, bin in ipairs(opts.several.bin) do
     local own = sweep.parameters_in(bin)
-    lists.append(notes, sweep.notes(own, #own, ""))
+    lists.append(notes, sweep.notes(own, #own, "", true))
   end
   for _, note in ipairs(notes) do
     runs.say(note)

@@ -188,8 +188,9 @@ end
 ---@param args string[]
 ---@param count integer how many leading arguments may be swept
 ---@param source string the script's source, which shows whether a parameter's default is a string
+---@param is_in_bin boolean? true if the arguments stand inside --bin
 ---@return string[] notes
-function sweep.notes(args, count, source)
+function sweep.notes(args, count, source, is_in_bin)
   return lists.map(args, function(word)
     local name, text = word:match("^([%w_]+)=(.*)$")
     local values = text and text:find(",") and values_of(word, 2) or {}
@@ -199,8 +200,10 @@ function sweep.notes(args, count, source)
     if name == "topology" or name == "policy" then -- their values never contain commas
       return nil
     elseif words[1] or values[1] and source:find("%f[%w_]" .. name .. "%s*=%s*[\"']") then
+      local remedy = is_in_bin and "put it in quotes of its own inside --bin"
+        or "end the command with: -- " .. kinds.quote(word)
       return format.clean(("%s is read as a list, with a row for each value. To pass it as one "
-        .. "string, end the command with: -- %s"):format(word, kinds.quote(word)))
+        .. "string, %s"):format(word, remedy))
     end
   end, count)
 end

@@ -116,6 +116,11 @@ describe("latencies from several sources", function()
       sim("test gossip.lua --network sites.csv --latency-dist uniform" .. BRIEF).err, 1, true)
     assert.matches("so --latency applies only to services",
       sim("console gossip.lua --network sites.csv --latency 5", "").err, 1, true)
+    sh:write("links_spec.lua", [[it("starts", function()
+      require("hearsay.testing").start("gossip.lua",
+        { latency = 5, args = { topology = "./links.csv" } })
+    end)]])
+    assert.matches("links.csv sets the latencies", sim("test links_spec.lua").err, 1, true)
     sh:write("gap.csv", "source,target,latency\na,b,4\nb,c,\n")
     assert.not_matches("warning",
       sim("test gossip.lua topology=./gap.csv --latency 5" .. BRIEF).err)

@@ -108,6 +108,9 @@ describe("./sim compare", function()
         sh:run("./sim compare " .. script .. word).err)
     end
     assert.equal(0, select(2, compare(script .. "-- peers=a,b")))
+    local bin = "./sim compare --time-limit 1 --bin \"" .. sh:path("peers.lua") .. " peers=%s\""
+    assert.matches("put it in quotes of its own inside %-%-bin", sh:run(bin:format("a,b")).err)
+    assert.equal(0, sh:run(bin:format("'a,b'")).status)
   end)
 
   it("sweeps a number in a script that runs as a process", function()
