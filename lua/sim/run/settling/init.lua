@@ -9,8 +9,8 @@
 --- - The wait ends when no node has a timer left, or when the outcome has held for long enough.
 ---   That is the longest of MIN_HOLD, twice the longest outage, --recovery, and two firings of the
 ---   nodes' longest timer for a pass or four for a failure. No outcome must hold for over an hour.
---- - A failure is still changing while its number of errors changes, or while new calls make
----   progress (watch_progress.lua).
+--- - A failure is still changing while it reaches new numbers of errors, or while new calls make
+---   progress (watch_progress.lua). Going back and forth between known numbers is no change.
 --- - If reads pass that had failed, CONFIRMATIONS more reads at random times must pass too.
 --- - If the run's mark depends on the wait, it may cost MAX_WORK, which makes 15 s in real time.
 ---   Busy nodes get at most PAID_TIMERS for their timers. If the work runs out, a run that passes
@@ -239,6 +239,7 @@ function settling.wait(run, question)
   local may_back_off = timing.had_long_outage(run) -- for any time, and without a timer
   local reach, slept_us = 0, 0 -- virtual time in which all nodes sleep is free
   local limit_us = began_us + (question.max_seconds or math.huge) * 1e6
+  local was_seen = { [last.extent or -1] = true } -- the extents so far
   local ending ---@type sim.Ending?
   while not ending do
     timer = math.max(timer, settling.longest_timer(run, timers.MAX))
@@ -281,9 +282,10 @@ function settling.wait(run, question)
         and settling.has_no_timers(run)
       looks_work = looks_work + (last.is_read and #run.history or 0) -- the checker's cost
       local look = question.look()
-      if look.is_good ~= last.is_good or look.extent ~= last.extent or look.has_advanced then
+      if look.is_good ~= last.is_good or not was_seen[look.extent or -1] or look.has_advanced then
         changed_us, counts = run:time_us(), world:counts()
       end
+      was_seen[look.extent or -1] = true
       if look.is_good and last.is_read and not last.is_good then
         look = confirm(run, question, FOR_FAILURE.spare(began_work, hold) // CONFIRMATIONS)
       end

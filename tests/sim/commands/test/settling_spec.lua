@@ -349,6 +349,20 @@ describe("a run of one of Maelstrom's workloads", function()
     assert.equal("history", found[KEY].kind)
   end)
 
+  it("ends the wait for a loss that only goes back and forth", function()
+    local script = sh:write("flaps.lua", [[local node, count, reads = require "hearsay", 0, 0
+      node.on("add", function() count = count + 1 return { type = "add_ok" } end)
+      node.on("read", function()
+        reads = reads + 1
+        local has_one = count > 0 and reads % 2 == 0
+        return { type = "read_ok", value = require("hearsay.json").array({ has_one and 0 or nil }) }
+      end)
+      node.every(1, node.now)]])
+    local found = test(script .. " -w g-set --node-count 1 --time-limit 3 --recovery 10")
+    local waited = json.encode(found):match("still missing ([%d,]+) s after"):gsub(",", "")
+    assert.is_true(tonumber(waited) < 4000, waited)
+  end)
+
   it("proves the delay of values that --recovery allows after a fault of our own", function()
     local function mark(condition)
       return test(sh:write("shy.lua", SHY:format(condition)) .. " -w g-set --node-count 1 "

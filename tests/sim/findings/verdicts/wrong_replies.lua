@@ -138,7 +138,7 @@ function mistakes.lags(handle, msg)
     node.after(LAG, function() handle(msg) end)
     return blank(msg.body)
   end
-  local key, reply, err = tostring(msg.body.key), handle(msg)
+  local key, reply, err = tostring(msg.body.key or ""), handle(msg)
   local before = older[key]
   older[key] = plain(reply)
   if before then
