@@ -142,6 +142,7 @@ end
 ---@param by_name table<string, hearsay.durable.shelf.Shelf?> the objects that the script keeps
 ---@param dropped table<string, true?>
 ---@return boolean has_objects whether the file had any
+---@return hearsay.durable.names.Note? note to commit once the script has loaded its objects
 function names.settle(stored, by_name, dropped)
   local earlier, own = {}, runs.own(by_name)
   for _, note in ipairs(names.notes(stored)) do
@@ -165,11 +166,11 @@ function names.settle(stored, by_name, dropped)
       remove(stored, name, key, owner)
     end
   end
-  if not earlier[1] or earlier[#earlier].script ~= own.script then
-    local is_fresh = not earlier[1] and not old_files.find()[1]
-    names.commit(stored, { run = own, is_fresh = is_fresh or nil })
+  if not stored:keys()[1] and not old_files.find()[1] then
+    names.commit(stored, { is_fresh = true })
   end
-  return keys[1] ~= nil
+  local is_noted = earlier[1] and earlier[#earlier].script == own.script
+  return keys[1] ~= nil, not is_noted and { run = own } or nil
 end
 
 return names

@@ -8,7 +8,7 @@ local lists = require "hearsay.internal.lists"
 local script_hash = require "hearsay.internal.script_hash"
 local sorted = require "hearsay.sorted"
 
---- Says that a script has started on the store.
+--- Says that a script has loaded its objects from the store.
 ---@class hearsay.durable.runs.Run
 ---@field script string its hash, without comments
 ---@field keeps string[] the names of its objects

@@ -10,6 +10,7 @@ local file = require "hearsay.durable.file"
 local gate = require "hearsay.gate"
 local host = require "hearsay.host"
 local intake = require "hearsay.internal.intake"
+local lists = require "hearsay.internal.lists"
 local names = require "hearsay.durable.names"
 local node = require "hearsay"
 local shelves = require "hearsay.durable.shelf"
@@ -22,6 +23,7 @@ local all = {} ---@type hearsay.durable.shelf.Shelf[]
 local by_name = {} ---@type table<string, hearsay.durable.shelf.Shelf?>
 local dropped = {} ---@type table<string, true?>
 local has_opaque_change = false -- whether a gated opaque object has a piece that waits
+local run_note ---@type hearsay.durable.names.Note? says that this script has run
 
 -- An opaque object that is not gated may be large, or have no valid state at present. So it must
 -- neither slow down nor fail the commits of others.
@@ -126,7 +128,9 @@ function store.open()
     require("hearsay.durable.import").refuse_moved(old_files)
   end
   local opened = file.open()
-  if names.settle(opened, by_name, dropped) then
+  local has_objects
+  has_objects, run_note = names.settle(opened, by_name, dropped)
+  if has_objects then
     cluster.note_all_started()
   end
   if opened.logs:recovered().dropped_bytes then
@@ -191,6 +195,9 @@ function store.load(shelf)
   intake.is_loading, shelf.is_merging_stored, shelf.is_loaded = false, false, true
   if shelf.form.is_opaque then
     gate.add_opaque(shelf.is_gated)
+  end
+  if run_note and not lists.find(all, function(other) return not other.is_loaded end) then
+    names.commit(store.file, run_note)
   end
   if was_changed or shelf.queue[1] then
     shelf:hold_messages()
