@@ -8,8 +8,9 @@
 ---       return { type = "deliver_ok" }
 ---     end)
 ---
---- It stores a copy of a table, and `get` returns a new copy, so only `set` changes it. To share a
---- map among nodes without Raft, use hearsay.crdt.map.
+--- It stores a copy of a table, and `get` returns a new copy, so only `set` changes it.
+--- `pairs(stock)` visits its keys and values, in any order. To share a map among nodes without
+--- Raft, use hearsay.crdt.map.
 -- @module hearsay.dict
 
 local copies = require "hearsay.internal.copies"
@@ -30,7 +31,7 @@ local check_memory, shelves, type = intake.check_memory, replica.shelves, type
 local hash, is_utf8 = digest.bytes, expect.is_utf8
 local hashes -- hearsay.raft.machine.hashes, once a map has a checksum
 
--- The map's private fields. They have a prefix because the script may add fields of its own.
+-- The map's private fields. They have a prefix, so that `map.name` finds none of them.
 local TABLES <const> = "hearsay.shards" -- a list of 1 or SHARDS shards, with frozen values
 local UNDOS <const> = "hearsay.undos" -- each shard's Undo, kept only while an iterator needs it
 local MASK <const> = "hearsay.mask" -- selects the bits of a key's hash that choose its shard
@@ -51,6 +52,17 @@ local Map = {}
 Map.__name = "hearsay.dict"
 Map.__index = Map
 Map.__hearsay_data = false
+
+-- Takes only methods. Data in a field would read back, but neither the store nor a snapshot would
+-- have it.
+---@param name any
+---@param value any
+function Map:__newindex(name, value)
+  if type(value) ~= "function" then
+    error("a dict has no fields. Write map:set(key, value), and read with map:get(key)", 2)
+  end
+  rawset(self, name, value)
+end
 
 local dict = {}
 
@@ -227,6 +239,22 @@ function Map:parts(surplus)
       end
     end
     return next(part) and part
+  end
+end
+
+---@return fun(): string?, any
+function Map:__pairs()
+  local next_part = self:parts()
+  local part, key = {}, nil ---@type table<string, any>?, string?
+  return function()
+    while part do
+      local value
+      key, value = next(part, key)
+      if key then
+        return key, value
+      end
+      part = next_part()
+    end
   end
 end
 

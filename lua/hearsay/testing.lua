@@ -334,6 +334,7 @@ function testing.start(script, options, ...)
     warnings = {}, -- those that were printed
     unread = {}, -- texts of the world's journal
     was_sent = {}, -- the types of the messages that `journal` has returned
+    may_lack_disk = options.disk == nil and not lists.contains(args, "durable=false"),
     is_strict = options.strict ~= false,
     on_mistake = fail, -- gets the text of a node's mistake; the console only prints it
     has_warned = {}, checked_bytes = {}, -- of each node's log
@@ -557,6 +558,13 @@ end
 -- writes.
 -- @tparam string|{string,...} id or several
 function Nodes:kill(id, ...)
+  if self.may_lack_disk and lists.find(self.world:facts("has"), function(statement)
+    return statement.subject == "kept without a disk"
+  end) then
+    self.may_lack_disk = false
+    warn("a killed node forgets the objects of durable.keep, since it has no disk. Give the "
+      .. "script the argument durable=true, or durable=false if you mean that")
+  end
   for _, one in ipairs(node_ids(self, "nodes:kill", id, ...)) do
     self.world:kill(one)
   end

@@ -11,8 +11,9 @@
 ---      return { type = "deliver_ok" }
 ---    end)
 ---
----It stores a copy of a table, and `get` returns a new copy, so only `set` changes it. To share a
----map among nodes without Raft, use hearsay.crdt.map.
+---It stores a copy of a table, and `get` returns a new copy, so only `set` changes it.
+---`pairs(stock)` visits its keys and values, in any order. To share a map among nodes without
+---Raft, use hearsay.crdt.map.
 ---@class hearsay.dict
 local dict = {}
 

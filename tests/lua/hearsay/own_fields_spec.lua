@@ -10,7 +10,7 @@ local SCRIPT = [[
   node.on("use", function() use() return { type = "use_ok" } end)
   node.on("names", function()
     local names = {}
-    for name in pairs(it) do names[name] = true end
+    for name in next, it do names[name] = true end
     for name in pairs(getmetatable(it)) do names[name] = true end
     return { type = "names_ok", names = names }
   end)
