@@ -4,8 +4,6 @@
 --- An error is the user's if a function from one of those files was on the stack. This module reads
 --- that from the traceback, since an error in a callback of the world reaches us only as text.
 
-local excerpt = require "hearsay.excerpt"
-
 local user_code = {}
 
 --- Maps the name that Lua shows in tracebacks, which may be shortened, to the path of a user's
@@ -33,6 +31,7 @@ end
 ---@return string
 local function quoted(place, message)
   local text = place .. ": " .. message
+  local excerpt = require "hearsay.excerpt" -- a node lacks it, and may be given a workload
   return text .. excerpt(place .. ": " .. message:match("^[^\n]*")):gsub("\n\t", "\n  ")
 end
 
