@@ -185,8 +185,9 @@ function Choice:no_free_id(vacant, formed_size)
         formed_size) }
   end
   return { text = ("the cluster %s has run before, and there is no folder of it in %s. "
-    .. "Start in the directory that has it; or, to replace a machine and its data, give --id "
-    .. "with one of: %s"):format(name, self.root.path, table.concat(vacant, " ")) }
+    .. "Start in the directory that has it, or give another service its own --cluster. To replace "
+    .. "a machine and its data, give --id with one of: %s")
+    :format(name, self.root.path, table.concat(vacant, " ")) }
 end
 
 -- Takes an id that has no running holder, and no data on another machine.

@@ -102,6 +102,9 @@ function node.main(opts)
   local ok
   ok, why = hosts.new({ claim = claim, folder = folder, log = log, ids = ids, command = command,
     opts = opts }):run()
+  if not ok and command[1]:find("^[^/]*%.lua$") then
+    why = ("%s. To run a script, write: -- %s %s"):format(why, program.node, command[1])
+  end
   return ok and 0, why, ENDED
 end
 

@@ -118,6 +118,7 @@ describe("./live", function()
       { ending("--nats " .. locked, "cat") })
     assert.same({ "n0 nothing could not be started: No such file or directory", 1 },
       { ending(alone, "nothing") })
+    assert.matches("To run a script, write: %-%- .*node mine.lua$", (ending(alone, "mine.lua")))
     assert.same({ "n0 exited with status 3", 1 }, { ending(alone, "sh -c 'exit 3'") })
     assert.matches("^n0 wrote a line that is not a message %(it is not JSON: .*%): hi$",
       (ending(alone, "echo hi")))

@@ -30,7 +30,8 @@ local workload = workloads.from_fields {
 -- function workload.check(history)
 --   local errors = {}
 --   for _, op in ipairs(history) do
---     -- op.f is the request's type, op.value has its fields, and op.result is the reply.
+--     -- op.f is the request's type, and op.value has its fields.
+--     -- If op.outcome is "ok", op.result is the reply.
 --   end
 --   return { ["valid?"] = #errors == 0, errors = errors }
 -- end
