@@ -147,15 +147,15 @@ function GCounter:merge(state, surplus)
     expect.no_more("g_counter:merge", surplus)
   end
   replica.note_change(self)
-  local ok, err = version_vector.check(state, "g_counter")
-  if not ok then
+  if state == nil then
     expect.object(self, "merge")
-    return nil, err
   end
   local old = self[CHANGES] and self:value()
   sums[self] = nil
   local is_changed = self.vector:merge(state)
-  if self[CHANGES] then
+  if is_changed == nil then
+    return version_vector.check(state, "g_counter") -- the same error, with this type's name
+  elseif self[CHANGES] then
     self[CHANGES]:report(self:value(), old)
   end
   return is_changed
