@@ -199,7 +199,7 @@ bench-steady: ## see that memory stays the same over ten million messages
 	@$(MAKE) -s all $(BENCH_PROGRAMS)
 	@scripts/isolated ./node --lua tests/project/bench/steady.lua $(BUILD)
 
-bench-large: ## flood 100,000 nodes, and check that all get every value; 15 GB and 5 minutes
+bench-large: ## flood 100,000 nodes, and check that all get every value; 19 GB and 5 minutes
 	@scripts/deps build
 	@$(MAKE) -s all
 	scripts/isolated ./sim test tests/project/bench/floods/node.lua --node-count 100000 --topology random:4 --latency 10 \
