@@ -53,10 +53,12 @@ static int spawn_next(lua_State *L)
   return 0;
 }
 
-/* halt(): from now on no timer fires, and no spawned task goes on. */
+/* halt(ends): from now on no timer fires, and no spawned task goes on. With `ends`, the process
+ * then ends as if its input had. */
 static int halt(lua_State *L)
 {
   node_of(L)->has_halted = true;
+  node_of(L)->must_end = lua_toboolean(L, 1);
   return 0;
 }
 
