@@ -15,10 +15,10 @@ local shelves = require "hearsay.durable.shelf"
 -- No object has this key, since a name cannot be empty.
 local NOTES = " notes"
 
-local UNCLAIMED = '%s has the object "%s", which this script does not keep. Keep it, even if the '
-  .. 'script does not use it. If you have renamed it, write durable.keep("NEW", object, '
-  .. '{ was = "%s" }). To delete it, write durable.drop("%s"). If it belongs to another service, '
-  .. "give each its own --cluster or --data"
+local UNCLAIMED = '%s has the object "%s", which this script does not keep. If you have renamed '
+  .. 'it, write durable.keep("NEW", object, { was = "%s" }). To delete it, write '
+  .. 'durable.drop("%s"). To save it for a later script, keep it without using it. If it belongs '
+  .. "to another service, give each its own --cluster or --data"
 local NOT_DURABLE = 'this node has stored data in %s ("%s"), but `durable` is off, so it would '
   .. "ignore that data. Turn it on, or move the file away"
 

@@ -9,7 +9,7 @@
 ---
 --- If one of the functions raises an error, the node may lack its data, so it never serves. Its
 --- timers and tasks stop too: they could store that wrong state, or keep the node in a role such as
---- Raft's leader. Under a live host the process then ends, and a restart may find the cause gone.
+--- Raft's leader. Under a live host the process then ends, so that --restart can try again.
 
 local cluster = require "hearsay.internal.cluster"
 local codes = require "hearsay.codes"
@@ -85,7 +85,7 @@ local function end_start()
   end
   if has_failed then
     if is_answered then
-      -- A live host ends a node that answers init with an error, but this answer has gone out.
+      -- The node has already answered init, so only its exit can tell a live host of the failure.
       host.halt(host.is_live)
     end
     node.set_serving(false, startup.failure(), PART)
