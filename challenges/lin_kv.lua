@@ -33,7 +33,7 @@ local policy = node.parameters({
   snapshot = 1000, -- entries after which a snapshot replaces them; more if the state is large
   limit = 32000, -- bytes of entries, or of a snapshot, in one message
 }, ...)
-node.worth_trying({ snapshot = { 3, 20 }, limit = { 100 } })
+node.worth_trying({ election = { 0.1 }, snapshot = { 3, 20 }, limit = { 100 } })
 
 local values = dict.new() -- by the JSON text of the key, because 1, 1.0 and "1" are different keys
 
