@@ -128,7 +128,8 @@ int main(int argc, char **argv)
   for (int i = first + 1; result == 0 && i < argc; i++) {
     if (strcmp(argv[i], i + 1 < argc ? argv[i + 1] : id_path) >= 0) { /* bundle_find needs that */
       (void)fprintf(stderr, "embed: %s is not in the order of the bytes\n", argv[i]);
-      return 1;
+      result = -1;
+      break;
     }
     result = embed_file(data, argv[i], compiles, &hash);
     if (result != 0)

@@ -29,7 +29,7 @@ static int keep_string(struct envelope *e, struct json_reader *r, struct slice *
 
 static int read_body(struct envelope *e, struct json_reader *r)
 {
-  struct slice key;
+  struct slice key = {};
   struct number n;
   int more = json_enter(r) == 0 ? json_next_key(r, &key) : -1;
   for (; more == 1; more = json_next_key(r, &key)) {

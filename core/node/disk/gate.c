@@ -90,7 +90,7 @@ void gate_note_change(struct durable *d)
 static void forget(struct durable *d)
 {
   struct durable **link = &d->node->gate.logs;
-  while (*link != d)
+  while (*link != d) // NOLINT(clang-analyzer-core.NullDereference): the log is in the list
     link = &(*link)->gated.next;
   *link = d->gated.next;
   d->gated = (struct gated_log){};

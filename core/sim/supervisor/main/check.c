@@ -41,9 +41,10 @@ static enum need try_as_program(void)
   if (personality(ADDR_NO_RANDOMIZE) < 0)
     return PERSONALITY;
   const int fd = memfd_create("hearsay", 0);
+  if (fd < 0)
+    return MEMFD;
   // NOLINTNEXTLINE(clang-analyzer-security.MmapWriteExec): a program's shared pages are mapped so
-  if (fd < 0 ||
-      mmap(nullptr, 1, PROT_READ | PROT_WRITE | PROT_EXEC, MAP_SHARED, fd, 0) == MAP_FAILED)
+  if (mmap(nullptr, 1, PROT_READ | PROT_WRITE | PROT_EXEC, MAP_SHARED, fd, 0) == MAP_FAILED)
     return MEMFD;
   if (processor_trap_instructions() != 0)
     return COUNTER;
