@@ -71,6 +71,14 @@ describe("a Raft server takes a checkpoint", function()
     end
   end)
 
+  it("for the entries of a log that does not name its script", function()
+    local earlier = bench.host()
+    earlier:open_log(true):merge(0, bench.entries(1, 1, 2))
+    local host = commit(start(earlier), 2)
+    host:run(3)
+    assert.equal(2, saved(host))
+  end)
+
   local OBSTACLES = {
     ["a change may be lost"] = function(host)
       host.server.machine.guards.history.doubt = "a test"

@@ -119,6 +119,36 @@ describe("invariant 18: a Raft server", function()
     assert.equal(2, host:append({ term = 2, prev_index = 2, prev_term = 2 }).snapshot_from)
   end)
 
+  it("does not wait for the commit of later entries that a leader has kept", function()
+    local host = start(crashed(), "new")
+    host:append({ prev_index = 2, prev_term = 1, entries = bench.entries(1, 3, 4) })
+    host:append({ term = 2, prev_index = 3, prev_term = 1, entries = { { 2, false } }, commit = 2 })
+    assert.equal(2, host:append({ term = 2, prev_index = 4, prev_term = 2 }).snapshot_from)
+  end)
+
+  it("confirms the entries of a new leader that has yet to commit them", function()
+    local host = start(crashed(), "new")
+    heartbeat(host, 2, 2)
+    local ack = host:append({ term = 2, prev_index = 2, prev_term = 1, commit = 1 })
+    assert.same({ 2 }, { ack.match, ack.snapshot_from })
+  end)
+
+  it("records no stop while an entry of a crash is unapplied, even one without a change", function()
+    local earlier = start(nil, "old")
+    earlier:append({ entries = { bench.entry(1, 1), { 1, false } } })
+    local host = start(earlier, "old")
+    heartbeat(host, 2, 1)
+    host:note_stop()
+    assert.is_true(waits(start(host, "new")))
+  end)
+
+  it("keeps the record of a stop when it installs a snapshot", function()
+    local host = crashed()
+    host:note_stop()
+    host:part(5, bench.snapshot_text({}))
+    assert.equal(2, table.remove(host.disk.stored:entries("run"))[2].stopped_at)
+  end)
+
   it("records a stop only once it has applied the entries of a crash", function()
     for applied, is_clean in pairs({ [1] = false, [2] = true }) do
       local host = start(crashed(), "old")
@@ -178,5 +208,58 @@ describe("invariant 19: a Raft server", function()
     local named = used(start(used(start(nil, "old")), "new", { name = "a" }))
     assert.truthy(refusal(named, "other"))
     assert.is_nil(refusal(used(start(named, "newer", { name = "a" })), "old"))
+  end)
+end)
+
+describe("invariant 19: a Raft server with a new disk", function()
+  -- Starts a server of the service "a". Its peers answer its survey with a service and a term.
+  local function join(theirs, term, setup)
+    setup = setup or {}
+    local host, server = bench.start({ durable = not setup.has_no_disk, name = "a" },
+      bench.NEW_DISK)
+    server.log.is_copy = setup.is_copy
+    server.rejoin:begin()
+    function host.answer(service)
+      for _, request in ipairs(host:await("raft_survey")) do
+        host:reply(request, { term = term, last = { term = term, index = 0 }, is_whole = true,
+          service = service })
+      end
+    end
+    host.answer(theirs)
+    return host, server
+  end
+
+  local function owner(host)
+    return table.remove(host.disk.stored:entries("service"))[2].name
+  end
+
+  it("joins peers of its own service, or without a name", function()
+    assert.truthy(select(2, join("a", 0)).log.vote_barrier)
+    assert.truthy(select(2, join(nil, 0)).log.vote_barrier)
+  end)
+
+  it("neither joins nor serves until its peers run its service", function()
+    local host, server = join("b", 0)
+    assert.is_false(server.log.vote_barrier)
+    assert.matches('runs the service "a", but n1 runs "b"', host.not_serving)
+    host.sent = {}
+    host.answer("a")
+    assert.truthy(server.log.vote_barrier)
+    assert.is_false(waits(host))
+  end)
+
+  it("gives its log to the other service only if that has a leader's entries to send", function()
+    assert.equal("b", owner(join("b", 1)))
+    assert.equal("a", owner(join("b", 0)))
+    assert.equal("a", owner(join("b", 1, { is_copy = true })))
+    assert.matches("runs the service", join("b", 1, { has_no_disk = true }).not_serving)
+  end)
+
+  it("records that only once", function()
+    local host = join("b", 1)
+    local before = disk_of(host)
+    host.sent = {}
+    host.answer("b")
+    assert.equal(before, disk_of(host))
   end)
 end)
