@@ -7,7 +7,7 @@ return {
   { name = "flow", files = "lua/hearsay/flow.lua lua/hearsay/flow/*.lua",
     specs = "tests/lua/hearsay/flow*_spec.lua" },
   { name = "raft", files = "lua/hearsay/raft/*.lua lua/hearsay/raft/*/*.lua "
-    .. "lua/hearsay/internal/long_json.lua", has_results = true,
+    .. "lua/hearsay/dict.lua lua/hearsay/internal/long_json.lua", has_results = true,
     specs = "tests/lua/hearsay/raft/units/*_spec.lua" },
   { name = "map", files = "lua/hearsay/crdt/map.lua lua/hearsay/crdt/map/*.lua", has_results = true,
     specs = "tests/lua/hearsay/crdt/map_units/*_spec.lua" },

@@ -107,6 +107,48 @@ describe("a map's log", function()
     assert.same({ 4, 17 }, { count(host, "cells"), #restart(host).map:keys() })
   end)
 
+  it("invariant 8: fails the init if an entry of a map's own file is missing", function()
+    start()
+    local with_gap = { start = function() return 0 end, last = function() return 1 end,
+      entries = function() return {} end }
+    assert.error_matches(lab.module("map.log").old_records(with_gap, "map.log"), "lacks a part")
+  end)
+
+  it("takes its chunks along when a record is copied, and refuses if one is missing", function()
+    local host, copies = start(), log.new()
+    local map_log = lab.module("map.log")
+    local source = { name = "map.log", logs = host.disk.stored, chunks = "cells" }
+    assert.equal(FORMAT_1[1], map_log.copy_record(FORMAT_1[1], source, copies, "cells"))
+    lab.fill(host.map, 16, LARGE)
+    host.replica:save()
+    local piece = json.encode(last_record(host))
+    copies:append("cells", "an earlier chunk")
+    local copy = map_log.copy_record(piece, source, copies, "cells")
+    assert.same({ 1, 2, 3, 4 }, json.decode(copy).chunks)
+    copies:append("data", { 0, #copy, copy })
+    assert.same(host.map:value(), lab.start({ stored = copies }).map:value())
+    host.disk.stored:retain("cells", 1)
+    assert.error_matches(function() map_log.copy_record(piece, source, copies, "cells") end,
+      "lacks a part")
+  end)
+
+  it("commits what comes unannounced to a shared map, and nothing while that is idle", function()
+    local host, commits = lab.start({ is_durable = true, nodes = 2 }), 0
+    local store = host.modules["hearsay.durable.store"]
+    function store.save() return true end -- the sender calls it before each offer
+    local commit = store.commit
+    function store.commit()
+      commits = commits + 1
+      commit()
+    end
+    host:run(2 * TURN)
+    assert.equal(0, commits)
+    local before = count(host)
+    host.map.store.is_repaired = true
+    host:run(TURN)
+    assert.same({ 1, before + 1 }, { commits, count(host) })
+  end)
+
   it("has each change, expiry and forgotten life once", function()
     local host, other = start(), lab.replicas("b")
     host.map:put("unsaved", 1, { ttl = 0.1 })
@@ -259,6 +301,54 @@ describe("the compaction of a map", function()
     function host.node.sleep() lab.interrupt(host.map, 1, "put", "k", 2) end
     host.map:put("k", LARGE)
     host:run(TURN)
-    assert.same({ k = 2 }, restart(host).map:value())
+    assert.same({ { k = 2 }, 1 }, { restart(host).map:value(), count(host) })
+  end)
+
+  it("does not begin again for a removal that it has already compacted", function()
+    local host = start()
+    host.map:put("large", LARGE)
+    host:run(TURN)
+    host.map:remove("large")
+    host:run(TURN)
+    host.map:put("small", 1)
+    host:run(TURN)
+    assert.equal(2, count(host))
+  end)
+
+  it("waits until the disk has room", function()
+    local host = start()
+    host.modules["hearsay.gate"].has_room = function() return false end
+    for _ = 1, 4 do
+      host.map:put("k", LARGE)
+      host:run(TURN)
+    end
+    assert.equal(4, count(host))
+  end)
+
+  it("gets a task only after a change, if it is due and the map has no timer", function()
+    local function tasks_for(options, value, must_compact)
+      local host, tasks = lab.start({ is_durable = true, nodes = options.nodes }), 0
+      function host.node.spawn() tasks = tasks + 1 end
+      if value then
+        host.map:put("k", value)
+      end
+      host.map.disk.must_compact = must_compact
+      host.map.disk.recovery = nil
+      host.map.disk:collect()
+      return tasks
+    end
+    assert.same({ 1, 0, 0, 0 }, { tasks_for({}, 1, true), tasks_for({}, 1, false),
+      tasks_for({}, nil, true), tasks_for({ nodes = 2 }, 1, true) })
+  end)
+
+  it("happens at once when the store rewrites its file", function()
+    local host = start()
+    for value = 1, 3 do
+      host.map:put("k", value)
+      host.replica:save()
+    end
+    host.map.disk:rewrite()
+    host.replica:save()
+    assert.same({ 1, { k = 3 } }, { count(host), restart(host).map:value() })
   end)
 end)

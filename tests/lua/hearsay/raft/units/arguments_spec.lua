@@ -19,6 +19,11 @@ it("each function of hearsay.raft refuses an argument too many", function()
   end
 end)
 
+it("raft.map.new refuses any argument", function()
+  assert.error_matches(function() bench.host():require("hearsay.raft.map").new({ 1 }) end,
+    "map.new: expected")
+end)
+
 it("each method of a group refuses an argument too many", function()
   local _, server = bench.follower()
   for name, count in pairs(METHODS) do

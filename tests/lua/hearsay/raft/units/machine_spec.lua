@@ -469,6 +469,17 @@ describe("a Raft machine's snapshots", function()
     assert.is_false(server.machine:is_snapshot_due())
   end)
 
+  it("of a large state are due once the entries take a sixteenth of the memory", function()
+    local _, server = bench.follower({ snapshot = 1 },
+      { before = function(host) host.calls.max_memory = 16 << 20 end })
+    local machine = server.machine
+    server.log.snapshot.size = 4 << 20
+    machine.applied_bytes = (1 << 20) - 1
+    assert.is_false(machine:is_snapshot_due())
+    machine.applied_bytes = (1 << 20) + 1
+    assert.is_true(machine:is_snapshot_due())
+  end)
+
   it("leave the draft of the leader's snapshot alone", function()
     local host, server = bench.follower({ state = large_state(0) })
     local text = bench.snapshot_text({ "a" })

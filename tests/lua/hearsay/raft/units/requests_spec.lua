@@ -143,6 +143,14 @@ describe("a change at a Raft follower", function()
     assert.matches("too many requests", host:change("b").err.text)
   end)
 
+  it("is refused in a full memory only if it is large", function()
+    local host, refusal = bench.follower(), {}
+    function host.calls.memory_refusal() return refusal end
+    assert.equal(refusal, host:change(("x"):rep(247)).err) -- 257 bytes in a message
+    host:change(("x"):rep(246))
+    assert.equal(1, #host:take("raft_forward"))
+  end)
+
   it("that waits for the send window is refused at its deadline", function()
     for _, has_leader in ipairs({ true, false }) do
       local host = (has_leader and bench.follower or bench.start)()

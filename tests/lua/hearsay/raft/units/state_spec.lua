@@ -363,7 +363,7 @@ describe("Raft's hashes", function()
     assert.equal(stored('{"a":1,"b":2}'), stored('{"b":2, "a":1}'))
     local space = (" "):rep(64 << 10) -- so long a string is not decoded
     for a, b in pairs({ ["[1,2]"] = "[2,1]", ['"a"'] = '"\\u0061"', ["[a"] = "[b", [1] = 2,
-      [1.5] = 2.5, [1 << 53] = (1 << 53) + 1,
+      [true] = false, [1.5] = 2.5, [1 << 53] = (1 << 53) + 1,
       ['["a"]' .. space] = '["\\u0061"]' .. space }) do
       assert.are_not.equal(stored(a), stored(b))
     end

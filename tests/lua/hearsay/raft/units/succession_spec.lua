@@ -242,7 +242,8 @@ describe("invariant 19: a Raft server with a new disk", function()
     local host, server = join("b", 0)
     assert.is_false(server.log.vote_barrier)
     assert.matches('runs the service "a", but n1 runs "b"', host.not_serving)
-    host.sent = {}
+    host:run(0.4)
+    assert.same({}, host:take("raft_survey")) -- it asks again after an election timeout
     host.answer("a")
     assert.truthy(server.log.vote_barrier)
     assert.is_false(waits(host))
