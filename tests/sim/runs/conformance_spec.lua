@@ -8,6 +8,8 @@ local shell = dofile("tests/helpers/shell.lua")
 
 local VALID, INVALID, UNKNOWN = 0, 1, 2
 local CRASH = INVALID -- Maelstrom gives no verdict here, and exits with 255
+-- With more runs at once, a busy machine starts their programs too late to answer init.
+local AT_ONCE = 6
 
 -- Program, quirk, workload, nodes; Maelstrom's verdict; a pattern of what the screen says of it.
 local cases = {
@@ -75,11 +77,12 @@ describe("a program gets Maelstrom's verdict:", function()
     for i, case in ipairs(cases) do
       local program, quirk, workload, nodes = table.unpack(case)
       local load = loads[quirk] or "--rate 20 --time-limit 5"
-      commands[i] = ("{ ./sim test -w %s --node-count %d --concurrency %d %s --no-report "
+      local command = ("{ ./sim test -w %s --node-count %d --concurrency %d %s --no-report "
         .. "--no-strict --store %s --bin $python -- tests/sim/programs/%s.py %s >%s 2>/dev/null; "
         .. "echo $? >%s; } & sleep 0.15"):format(workload, nodes, 2 * nodes, load,
         sh:path("store" .. i), program, shell.quote(quirk), sh:path("out" .. i),
         sh:path("status" .. i))
+      table.insert(commands, i % AT_ONCE == 0 and command .. "; wait" or command)
     end
     commands[#commands + 1] = "wait"
     sh:run("unset PYTHONUNBUFFERED\n" -- python3 may be a script that looks for Python, slowly
