@@ -97,8 +97,9 @@ end
 --- what to type if it cannot start.
 ---@param words string[] the program, as program.locate resolved it, and its arguments
 ---@param target sim.Target the target to build source code for
+---@param more string[] the arguments after "--", which the caller adds to the words
 ---@return sim.Program
-function program.prepare(words, target)
+function program.prepare(words, target, more)
   local build, launch = require "sim.program.build", require "sim.program.launch"
   local path, arguments = words[1], { table.unpack(words, 2) }
   if not is_path(path) then
@@ -114,7 +115,7 @@ function program.prepare(words, target)
     return { words = words, is_wasm = true }
   end
   local command, note = launch.command(path)
-  local is_interpreter = lists.find(arguments, function(word)
+  local is_interpreter = lists.find(lists.append(lists.append({}, arguments), more), function(word)
     return require("sim.program.languages").interpreter(tree.extension(word))
   end)
   return { words = lists.append(command, arguments), is_wasm = false, note = note,

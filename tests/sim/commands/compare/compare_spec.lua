@@ -14,7 +14,7 @@ describe("./sim compare", function()
   local function compare(arguments)
     local ran = sh:run("./sim compare"
       .. (arguments:find("%-%-merge") and " " or OPTIONS .. "--seeds 1 ") .. arguments)
-    assert.equal("", ran.err)
+    assert.equal("", (ran.err:gsub("%d+ of %d+ runs[^\n]*\n", ""))) -- progress, on a slow machine
     return ran.out, ran.status
   end
 

@@ -198,6 +198,8 @@ describe("--bin", function()
     assert.not_matches("older", runs("made").err)
     sh:run("touch -t 202001010000 " .. sh:path("made/echo"))
     assert.matches("./made/echo is older than ./made/echo.cpp", runs("made").err, 1, true)
+    assert.matches("older", runs("made/echo", "-- fast").err)
+    assert.not_matches("older", runs("made/echo", "-- node.py").err) -- it is an interpreter then
     write("unmade/echo.cpp", "")
     write("unmade/Makefile", "all:\n\t@true\n")
     assert.matches("made no program that we can find", test("unmade", "--build").err)
