@@ -184,7 +184,8 @@ describe("./sim explore", function()
   it("says that it was interrupted, as compare does", function()
     local function interrupt(command)
       return sh:interrupt("./sim " .. command
-        .. " challenges/echo_1.lua --rate 100 --time-limit 100000")
+        .. " challenges/echo_1.lua --rate 100 --time-limit 100000",
+        { after = 2 }) -- with a sanitizer, the start alone may take a second
     end
     local ran = interrupt("explore --seeds 100000")
     assert.equal(2, ran.status)
