@@ -43,10 +43,15 @@ end
 ---@return number
 function shares.chance(a, b)
   local all, chance = shares.sum({ a, b }), 0
-  local bad, log_ways = all.count - all.good, log_choose(all.count, a.count)
-  for good = math.max(0, a.count - bad), a.good do
-    chance = chance + math.exp(log_choose(all.good, good) + log_choose(bad, a.count - good)
-      - log_ways)
+  local bad = all.count - all.good
+  local fewest = math.max(0, a.count - bad)
+  local log_term = log_choose(all.good, fewest) + log_choose(bad, a.count - fewest)
+    - log_choose(all.count, a.count)
+  for good = fewest, a.good do
+    chance = chance + math.exp(log_term)
+    -- Each term follows from the one before, so the cost is linear in the number of requests.
+    local failed = a.count - good
+    log_term = log_term + math.log((all.good - good) / (good + 1) * failed / (bad - failed + 1))
   end
   return chance
 end
