@@ -5,7 +5,7 @@
 local answers = require "sim.record.answers"
 local disks = require "sim.nemesis.disks"
 local lists = require "sim.base.lists"
-local sorted = require "hearsay.sorted"
+local probing = require "sim.run.recovery.probing"
 
 -- Returns the last operation of each kind that was sent to a node. For a node that no client talks
 -- to, such as a backend, it uses the operations of all nodes.
@@ -22,24 +22,36 @@ local function last_operations(run, id)
   return last
 end
 
--- Whether a node may be refusing requests because its disk failed. That is so if its last operation
--- of some kind went unanswered. If a kind has not been tried since the failure, we assume so if the
--- node has ever synced. A node that never syncs may only have failed to write its log.
+-- Whether a node has shown that it works again after a disk failure. It must have synced since, and
+-- must have got each kind of operation that the run has. Answers alone show too little, since a
+-- request that changes nothing needs no disk.
 ---@param run sim.Driver
----@param id string
----@param failed_us integer the time of the disk failure, since the load began
+---@param disk sim.Disk
+---@param failed_us integer
 ---@return boolean
-local function may_refuse(run, id, failed_us)
-  local last = last_operations(run, id)
-  for _, f in ipairs(sorted.keys(last)) do
-    local op = last[f]
+local function works_again(run, disk, failed_us)
+  local last = last_operations(run, disk.id)
+  return disk:last_us({ "sync" }, { "works", "watched" }) > failed_us
+    and not lists.find(probing.samples(run.history), function(sample)
+      local op = last[sample.f]
+      return not op or run.start_us + op.invoke_us < failed_us
+    end)
+end
+
+-- Whether a node may be refusing requests because its disk failed. That is so if its last operation
+-- of some kind went unanswered. Otherwise we assume so until it works again, provided that it has
+-- ever synced. A node that never syncs may only have failed to write its log.
+---@param run sim.Driver
+---@param disk sim.Disk
+---@param failed_us integer
+---@return boolean
+local function may_refuse(run, disk, failed_us)
+  for _, op in pairs(last_operations(run, disk.id)) do
     if not answers.is_answered(run, op) then
-      return true
-    elseif op.invoke_us < failed_us and run.world:activity(id).syncs > 0 then
       return true
     end
   end
-  return false
+  return run.world:activity(disk.id).syncs > 0 and not works_again(run, disk, failed_us)
 end
 
 ---@param run sim.Driver
@@ -48,7 +60,7 @@ local function attempt(run)
   for _, id in ipairs(run.opts.nodes) do
     local disk = run.cluster.disks[id] and disks.of(run.cluster, id)
     local failed_us = disk and disk:failed_us()
-    if failed_us and may_refuse(run, id, failed_us - run.start_us) then
+    if failed_us and may_refuse(run, disk, failed_us) then
       disk:restart()
     end
   end
