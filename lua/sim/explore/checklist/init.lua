@@ -60,6 +60,7 @@ end
 -- Makes an item test a disk fault. The fault affects all nodes of the role, since a healthy replica
 -- would hide the loss. Later the nodes are killed, so that they must read their disks. That kill
 -- leaves time for one more sync, which a program may wrongly trust to have saved the earlier data.
+-- It also leaves every client waiting for its time-out, which the load after it must outlast.
 ---@param item sim.Item
 ---@param role sim.RoleTraits
 ---@param file string?
@@ -70,7 +71,7 @@ local function aim_at_disks(item, role, file, traits)
   local from = window.to + item.after / 2
   window.kind = file and "sync/" .. file
   window.nodes = traits.roles[2] and { role.name } or role.nodes
-  item.file, item.any_of, item.after = file, nil, item.after / 2
+  item.file, item.any_of = file, nil
   item.restart = { name = "kill", nodes = window.nodes, from = from, to = from + BRIEF }
   return item
 end

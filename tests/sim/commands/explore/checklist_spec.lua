@@ -162,6 +162,16 @@ describe("a search", function()
     assert.not_matches("add %-%-also", ran.text)
   end)
 
+  it("judges the runs with disk faults, whose restart leaves all clients waiting", function()
+    local ran = at:run("./sim explore challenges/g_counter_4.lua -w g-counter --seeds 10 --json "
+      .. "--also disk-error,full-disk")
+    local marks = {}
+    for _, cell in ipairs(json.decode(ran.out).checklist) do
+      marks[cell.column] = cell.mark
+    end
+    assert.same({ "passed", "passed" }, { marks["failed sync"], marks["full disk"] })
+  end)
+
   it("ends at an error in the checker, with its line", function()
     local verdict, headline = verdict_of("./sim explore forgetful.lua -w typo.lua --also kill "
       .. "--seeds 100 --collect")
