@@ -51,6 +51,7 @@ describe("a sandboxed script", function()
     "hearsay.host is private to the library")
   refused("require the output gate", 'assert(pcall(require, "hearsay.gate"))',
     "hearsay.gate is private to the library")
+  refused("be a workload", 'require "sim.workloads"', "workloads, which cannot run as nodes")
   refused("find those calls among the loaded modules",
     'assert(package.loaded["hearsay.host"], "not loaded")', "not loaded")
   refused("choose its id, even in a chunk that poses as the library",
