@@ -79,6 +79,26 @@ TEST_WITH(a_large_table_costs_bounded_work_and_is_marked, struct fixture *f)
   snapshot_context_free(&context);
 }
 
+TEST_WITH(a_dict_is_one_table_of_its_entries_also_after_its_split, struct fixture *f)
+{
+  struct snapshot_context context;
+  struct snapshot copy = {};
+  assert_string_equal(printed(f, "d = require('hearsay.dict').new() return d"), "{}");
+  assert_string_equal(printed(f, "d:set('a', false) d:set('b', {1}) return d"),
+                      "{a = false, b = [1]}");
+  assert_false(luaL_dostring(f->L, "for i = 1, 1e4 do d:set('k' .. i, i) end return d"));
+  assert_true(lua_checkstack(f->L, SNAPSHOT_SLOTS));
+  assert_int_equal(snapshot_context_init(&context, f->node.node, f->L), 0);
+  const int top = lua_gettop(f->L);
+  assert_int_equal(snapshot_take(&copy, &context, f->L), 0);
+  assert_int_equal(lua_gettop(f->L), top);
+  assert_true(copy.is_partial && context.work < 2000);
+  assert_string_equal(printed(f, "for i = 2, 1e4 do d:set('k' .. i, nil) end return d"),
+                      "{a = false, b = [1], k1 = 1}");
+  snapshot_free(&copy);
+  snapshot_context_free(&context);
+}
+
 TEST_WITH(a_quoted_string_has_no_control_bytes, struct fixture *f)
 {
   assert_int_equal(quote_text(SLICE("\"\\\x1b\xff"), &f->text), 0);

@@ -14,7 +14,7 @@ enum { MAX_COUNTED = 20000000, LONG_TEXT_BYTES = 200 };
 
 /* The classes of objects, as cached in `classes`. The class of a set or a log is CLASS_COLLECTION
  * plus the offset of its struct collection within the userdata. */
-enum { CLASS_DATA = 1, CLASS_CODE, CLASS_COLLECTION };
+enum { CLASS_DATA = 1, CLASS_CODE, CLASS_DICT, CLASS_COLLECTION };
 
 struct copier {
   lua_State *L;
@@ -91,8 +91,11 @@ bool snapshot_has_no_data(const struct snapshot_context *c, lua_State *L)
 static uintptr_t classify_table(lua_State *L)
 {
   lua_rawgeti(L, LUA_REGISTRYINDEX, state_data(L)->data_key);
-  const bool is_code = lua_rawget(L, -2) == LUA_TBOOLEAN && !lua_toboolean(L, -1);
+  const int type = lua_rawget(L, -2);
+  const bool is_code = type == LUA_TBOOLEAN && !lua_toboolean(L, -1);
   lua_pop(L, 1);
+  if (type == LUA_TSTRING)
+    return CLASS_DICT;
   return is_code ? CLASS_CODE : CLASS_DATA;
 }
 
@@ -229,6 +232,17 @@ static void copy_collection(struct copier *c, struct snapshot_entry *e, size_t o
 
 static void copy(struct copier *c, struct snapshot_atom key, int depth);
 
+/* Counts one more field of a table, and returns whether the snapshot has room for it. */
+static bool has_room(struct copier *c, struct snapshot_entry *e, int depth)
+{
+  if (++e->count <= MAX_FIELDS && depth + 1 < c->context->depth && entry_count(c) < MAX_ENTRIES)
+    return true;
+  c->to->is_partial = true;
+  if (!c->context->is_thorough || ++c->context->work > MAX_COUNTED)
+    e->value.is_cut = 1; /* the caller stops counting */
+  return false;
+}
+
 // NOLINTNEXTLINE(misc-no-recursion): SNAPSHOT_DEPTH ends it
 static void copy_table(struct copier *c, struct snapshot_entry *e, int depth)
 {
@@ -241,17 +255,61 @@ static void copy_table(struct copier *c, struct snapshot_entry *e, int depth)
   e->value.type = SNAPSHOT_TABLE;
   c->parents[depth] = e->value.bits;
   for (lua_pushnil(L); lua_next(L, -2) != 0; lua_pop(L, 1)) { // table key value
-    if (++e->count <= MAX_FIELDS && depth + 1 < c->context->depth && entry_count(c) < MAX_ENTRIES) {
+    if (has_room(c, e, depth)) {
       copy(c, atom_at(c, -2), depth + 1);
-      continue;
-    }
-    c->to->is_partial = true;
-    if (!c->context->is_thorough || ++c->context->work > MAX_COUNTED) {
+    } else if (e->value.is_cut) {
       lua_pop(L, 2);
-      e->value.is_cut = 1;
       return;
     }
   }
+}
+
+/* Adds the key and the value at the top of the stack as an entry of a dict. A dict keeps a table as
+ * a list of one JSON text: see lua/hearsay/internal/copies.lua. */
+static void add_dict_entry(struct copier *c)
+{
+  lua_State *L = c->L;
+  struct snapshot_entry e = {.key = atom_at(c, -2), .span = 1};
+  if (lua_istable(L, -1)) {
+    lua_rawgeti(L, -1, 1);
+    e.value = text_atom(c, SNAPSHOT_WORDS, slice_of(string_at(L, -1)));
+    lua_pop(L, 1);
+  } else {
+    e.value = atom_at(c, -1);
+  }
+  add_entry(c, &e);
+}
+
+/* Adds the entries of the shard at the top of the stack to the copy of its dict. */
+static void copy_shard(struct copier *c, struct snapshot_entry *e, int depth)
+{
+  lua_State *L = c->L;
+  for (lua_pushnil(L); lua_next(L, -2) != 0; lua_pop(L, 1)) { // shard key value
+    if (has_room(c, e, depth)) {
+      add_dict_entry(c);
+    } else if (e->value.is_cut) {
+      lua_pop(L, 2);
+      return;
+    }
+  }
+}
+
+/* Copies a dict as if it were one table of its keys and values. */
+static void copy_dict(struct copier *c, struct snapshot_entry *e, int depth)
+{
+  lua_State *L = c->L;
+  const int dict = lua_gettop(L);
+  e->value.type = SNAPSHOT_TABLE;
+  (void)lua_getmetatable(L, dict);
+  lua_rawgeti(L, LUA_REGISTRYINDEX, state_data(L)->data_key);
+  lua_rawget(L, -2);
+  if (lua_rawget(L, dict) == LUA_TTABLE) // dict metatable shards
+    for (int i = 1; !e->value.is_cut && lua_rawgeti(L, -1, i) == LUA_TTABLE; i++) {
+      c->context->work++;
+      copy_shard(c, e, depth);
+      lua_pop(L, 1);
+    }
+  lua_settop(L, dict);
 }
 
 /* Copies an object of the library, such as a protocol. Only the sets and logs in its fields count
@@ -367,6 +425,8 @@ static void copy(struct copier *c, struct snapshot_atom key, int depth)
   const uintptr_t class = class_of(c);
   if (class == CLASS_CODE)
     copy_library_object(c, &e, depth);
+  else if (class == CLASS_DICT)
+    copy_dict(c, &e, depth);
   else if (type == LUA_TTABLE && is_lazy(c->L))
     copy_lazy_list(c, &e);
   else if (type == LUA_TTABLE && c->context->calls_tostring && is_masked(c->L))

@@ -135,6 +135,9 @@ local MAX_WARNINGS = 10
 local Map = { __name = "hearsay.map" }
 Map.__index = Map
 Map.__hearsay_data = false
+Map.__newindex = expect.no_fields(
+  "a crdt.map has no fields. Write map:put(key, value), and read with map:get(key)",
+  { changes = true, timer = true, pending = true, disk = true, _wall_clocks = true })
 
 local map = {}
 

@@ -220,6 +220,14 @@ describe("a recorded run", function()
     has(text, "| clock.time = 1\n4 | own.n = 1 | own.n = 1")
   end)
 
+  it("has the keys that change in a dict", function()
+    local text = steps_of('local stock = require("hearsay.dict").new()',
+      'stock:set("milk", 2)\nstock:set("tea", { kind = "green" })\nstock:set("milk", nil)')
+    has(text, "| stock.milk = 2\n")
+    has(text, '| stock.tea = {"kind":"green"}\n')
+    has(text, "| stock.milk = nil\n")
+  end)
+
   it("goes on after a long loop", function()
     assert.matches("a long step[^\n]*n = 9000\n6 | n = 0 | n = 0\n7 %b|| replies",
       (steps_of("local n = 0", "for _ = 1, 9000 do\nn = n + 1\nend\nn = 0")))
