@@ -289,7 +289,8 @@ static bool is_opaque(const struct encoder *c, int index)
 {
   (void)lua_getmetatable(c->L, index);
   lua_rawgeti(c->L, LUA_REGISTRYINDEX, c->data->data_key);
-  const bool is_marked = lua_rawget(c->L, -2) == LUA_TBOOLEAN && !lua_toboolean(c->L, -1);
+  const int type = lua_rawget(c->L, -2); /* see node/inspect/snapshot.h */
+  const bool is_marked = type == LUA_TSTRING || (type == LUA_TBOOLEAN && !lua_toboolean(c->L, -1));
   lua_pop(c->L, 2);
   return is_marked;
 }

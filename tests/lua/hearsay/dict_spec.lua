@@ -7,6 +7,7 @@ local shell = dofile("tests/helpers/shell.lua")
 describe("a dict", function()
   local SCRIPT = [[local stock = durable.keep("stock", dict.new())
     on("assign", function() stock.milk = 1 end)
+    on("nest", function() stock:set("cart", dict.new()) end)
     on("fill", function(body)
       for i = 1, body.count do stock:set("item " .. i, { i, ("x"):rep(100) }) end
     end)
@@ -22,6 +23,11 @@ describe("a dict", function()
   it("refuses an assignment, which it would not store", function()
     assert.error_matches(function() lab.ask(lab.start(SCRIPT), "assign") end,
       "%.lua:%d+: a dict has no fields. Write map:set")
+  end)
+
+  it("is no JSON value, since its fields are not its contents", function()
+    assert.error_matches(function() lab.ask(lab.start(SCRIPT), "nest") end,
+      "cannot encode an object of the library")
   end)
 
   it("gives its contents to pairs, also while the loop removes them", function()
