@@ -106,31 +106,22 @@ function Disk:revive_if_healed()
   end
 end
 
---- Returns when one of these calls last had one of these outcomes; 0 if that never happened.
----@param calls sim.DiskCall[]
----@param outcomes (sim.DiskOutcome|"works")[]
----@return integer
-function Disk:last_us(calls, outcomes)
-  local last_us = 0
-  for _, call in ipairs(calls) do
-    for _, outcome in ipairs(outcomes) do
-      for _, file in ipairs(self.cluster.world:disk_files(self.id, call, outcome)) do
-        last_us = math.max(last_us, file.last_us)
-      end
-    end
-  end
-  return last_us
-end
-
 --- Returns when a disk call of the running node last failed; nil if none has since the node
 --- started.
 ---@return integer?
 function Disk:failed_us()
-  local world, id = self.cluster.world, self.id
+  local world, id, last_us = self.cluster.world, self.id, 0
   if not (self.blamed and world:is_running(id) and world:disk_status(id).has_failed) then
     return nil
   end
-  return self:last_us({ "overwrite", "append", "sync" }, { "fails", "full" })
+  for _, call in ipairs({ "overwrite", "append", "sync" }) do
+    local failed = lists.append(world:disk_files(id, call, "fails"),
+      world:disk_files(id, call, "full"))
+    for _, file in ipairs(failed) do
+      last_us = math.max(last_us, file.last_us)
+    end
+  end
+  return last_us
 end
 
 --- Restarts a node that is still running after one of its disk calls failed.

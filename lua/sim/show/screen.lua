@@ -5,6 +5,7 @@ local accounts = require "sim.show.account"
 local convergence = require "sim.checkers.convergence"
 local details = require "sim.show.details"
 local effects = require "sim.nemesis.effects"
+local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
 local groups = require "sim.show.groups"
 local header = require "sim.show.header"
@@ -26,6 +27,23 @@ local sorted = require "hearsay.sorted"
 local screen = {}
 
 local HEADER_ROWS = 2
+local MAX_NAMED = 5 -- restarted nodes
+
+-- Names the nodes that were restarted because of their disks, unless the fault counts that itself.
+---@param run sim.Run
+---@return string?
+local function describe_restarts(run)
+  local ids = {}
+  for _, window in ipairs(run.faults) do
+    local fault = faults.traits(window.fault)
+    if fault.strikes == "disks" and (fault.effect or {}).noun ~= "node" then
+      lists.append(ids, lists.map(window.absences or {}, function(absence)
+        return absence.to_us and absence.node
+      end))
+    end
+  end
+  return ids[1] and "restarted " .. format.list(lists.distinct(ids), MAX_NAMED, format.clean)
+end
 
 -- Says what the faults did, and with which errors operations failed.
 ---@param page sim.ScreenPage
@@ -38,9 +56,9 @@ local function add_faults_and_errors(page, run)
     end
   end
   local by_error = run.results.stats["by-error"]
-  add("Faults", lists.map(accounts.of(run).faults, function(sum)
+  add("Faults", lists.append(lists.map(accounts.of(run).faults, function(sum)
     return effects.has_any(sum) and effects.describe(sum) or nil
-  end))
+  end), { describe_restarts(run) }))
   add("Errors", lists.map(sorted.keys(by_error), function(name)
     return name .. " " .. format.whole(by_error[name])
   end))

@@ -22,36 +22,25 @@ local function last_operations(run, id)
   return last
 end
 
--- Whether a node has shown that it works again after a disk failure. It must have synced since, and
--- must have got each kind of operation that the run has. Answers alone show too little, since a
--- request that changes nothing needs no disk.
----@param run sim.Driver
----@param disk sim.Disk
----@param failed_us integer
----@return boolean
-local function works_again(run, disk, failed_us)
-  local last = last_operations(run, disk.id)
-  return disk:last_us({ "sync" }, { "works", "watched" }) > failed_us
-    and not lists.find(probing.samples(run.history), function(sample)
-      local op = last[sample.f]
-      return not op or run.start_us + op.invoke_us < failed_us
-    end)
-end
-
 -- Whether a node may be refusing requests because its disk failed. That is so if its last operation
--- of some kind went unanswered. Otherwise we assume so until it works again, provided that it has
--- ever synced. A node that never syncs may only have failed to write its log.
+-- of some kind went unanswered. If the run has no operations, or has a kind that the node has not
+-- got since the failure, we assume so if the node has ever synced. A node that never syncs may only
+-- have failed to write its log.
 ---@param run sim.Driver
----@param disk sim.Disk
----@param failed_us integer
+---@param id string
+---@param failed_us integer the time of the disk failure, since the load began
 ---@return boolean
-local function may_refuse(run, disk, failed_us)
-  for _, op in pairs(last_operations(run, disk.id)) do
-    if not answers.is_answered(run, op) then
+local function may_refuse(run, id, failed_us)
+  local last, samples = last_operations(run, id), probing.samples(run.history)
+  local is_untried = samples[1] == nil
+  for _, sample in ipairs(samples) do
+    local op = last[sample.f]
+    if op and not answers.is_answered(run, op) then
       return true
     end
+    is_untried = is_untried or not op or op.invoke_us < failed_us
   end
-  return run.world:activity(disk.id).syncs > 0 and not works_again(run, disk, failed_us)
+  return is_untried and run.world:activity(id).syncs > 0
 end
 
 ---@param run sim.Driver
@@ -60,7 +49,7 @@ local function attempt(run)
   for _, id in ipairs(run.opts.nodes) do
     local disk = run.cluster.disks[id] and disks.of(run.cluster, id)
     local failed_us = disk and disk:failed_us()
-    if failed_us and may_refuse(run, disk, failed_us) then
+    if failed_us and may_refuse(run, id, failed_us - run.start_us) then
       disk:restart()
     end
   end
