@@ -118,6 +118,9 @@ return function(opts, seed, plan)
   end
   local own_seed = changes.seed -- set if the strategy repeats an earlier run
   yield_to_user(changes, opts, plan, strategy)
+  if plan.unavailable then
+    changes.availability = false
+  end
   changes.seed = own_seed or seed
   changes.disk = plan.offers_disk and traits.has_disk or nil -- else it would change nothing
   return description.vary(opts, changes)

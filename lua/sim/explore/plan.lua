@@ -38,6 +38,8 @@ local sources = require "sim.nemesis.sources"
 ---@field is_challenge boolean whether --challenge was given, which limits the search to Maelstrom's
 ---   network
 ---@field adds_latency boolean? whether some seeds add latency to a challenge that has none
+---@field unavailable string? a fault of --also that can keep any node from answering; the seeds
+---   then do not demand the challenge's --availability
 ---@field why_no_others string? set if a challenge or --nemesis chooses the faults; it explains why
 ---   other faults are not tried
 ---@field node_counts integer[] the cluster sizes that the network and the topology allow, in order;
@@ -51,6 +53,9 @@ local plan = { USUAL_NODES = 3 }
 
 -- With --challenge, the search never varies these options, even if the challenge does not set them.
 local CONDITIONS = { "latency", "latency-dist", "topology", "concurrency" }
+
+-- A node can go on answering during the faults that strike only one of these.
+local SPARES_NODES = { links = true, messages = true, clocks = true }
 
 -- Clusters stay small, since all-to-all traffic grows with the square of their size.
 local MAX_NODES, LARGE_NODES = 7, 12
@@ -199,9 +204,10 @@ end
 --- Makes the plan of a search. The caller must add `traits`, from sim.calibration. Raises a failure
 --- if the user asks for a fault that this program cannot have.
 ---@param opts sim.Description the user's options
----@param wanted {also: string[], without: string[], asked: table?, challenge: string?} `also` and
----   `without` are the faults of those options. `asked` has the options that the user typed, if
----   `opts.given` also contains defaults. `challenge` is the challenge's name
+---@param wanted {also: string[], without: string[], asked: table?, typed: table?, challenge: any}
+---   `also` and `without` are the faults of those options. `asked` has the options of the command
+---   line, if `opts.given` also contains defaults, and `typed` names those that no challenge has
+---   filled in. `challenge` is the challenge's name
 ---@param challenge? sim.Description the challenge's run, whose conditions the search must keep
 ---@return sim.Plan
 function plan.new(opts, wanted, challenge)
@@ -239,6 +245,12 @@ function plan.new(opts, wanted, challenge)
   local asked = lists.map(self.faults, function(fault)
     return fault.is_asked and fault.name or nil
   end)
+  if challenge and challenge.availability
+    and not lists.contains(wanted.typed or {}, "availability") then
+    self.unavailable = lists.find(asked, function(name)
+      return not SPARES_NODES[faults.get(name).strikes]
+    end)
+  end
   if asked[1] then
     options.check(description.vary(opts, { nemesis = asked }))
   end

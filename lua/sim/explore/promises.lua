@@ -28,6 +28,10 @@ local function checks_off(plan, opts)
     table.insert(list, { name = "whether every node serves again",
       why = "some nodes refuse requests even without faults, so only one node has to serve" })
   end
+  if plan.unavailable then
+    table.insert(list, { name = "availability outside the challenge's own test",
+      why = ("the fault %s can stop any node"):format(plan.unavailable) })
+  end
   if traits.ignores_probes then
     table.insert(list, { name = "the values that nodes return after the load",
       why = "this workload does not set checks_probes" })

@@ -172,6 +172,21 @@ describe("a search", function()
     assert.same({ "passed", "passed" }, { marks["failed sync"], marks["full disk"] })
   end)
 
+  it("has runs whose screen names a node that was restarted after a disk error", function()
+    local ran = at:run("./sim test challenges/g_counter_4.lua -w g-counter --disk --time-limit 4 "
+      .. "--faults disk-error=sync:n1@0.5-3")
+    assert.matches("Faults: disk%-error failed 1 call %S+ restarted n1", ran.text)
+  end)
+
+  it("waives a challenge's availability for a fault that stops nodes, and says so", function()
+    local IDS = "./sim explore challenges/unique_ids_2.lua --challenge 2 --seeds 6 --no-shrink "
+    local ran = at:run(IDS .. "--also pause")
+    assert.equal(0, ran.status, ran.text)
+    assert.matches("Not checked availability outside the challenge's own test", ran.text)
+    assert.matches("INVALID.*availability", at:run(IDS .. "--also pause --availability total").text)
+    assert.not_matches("availability", at:run(IDS .. "--also duplicate").text)
+  end)
+
   it("ends at an error in the checker, with its line", function()
     local verdict, headline = verdict_of("./sim explore forgetful.lua -w typo.lua --also kill "
       .. "--seeds 100 --collect")
