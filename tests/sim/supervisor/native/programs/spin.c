@@ -25,7 +25,8 @@ static long now_us(void)
 }
 
 /* The registers repeat, and only memory changes. On arm64 the store is exclusive, and a single step
- * would make it fail. */
+ * would make it fail. The loop must outlast two ticks of the watchdog, and take less than its 4 s.
+ * A locked increment takes a similar time on all x86 processors, which a plain one does not. */
 static void count_in_memory(void)
 {
 #ifdef __aarch64__
@@ -34,7 +35,7 @@ static void count_in_memory(void)
                    : "r"(100000000L)
                    : "x9", "x10", "cc");
 #else
-  __asm__ volatile("1:incq %0; cmpq $1500000000, %0; jne 1b" : "+m"(count) : : "cc");
+  __asm__ volatile("1:lock incq %0; cmpq $200000000, %0; jne 1b" : "+m"(count) : : "cc");
 #endif
 }
 
