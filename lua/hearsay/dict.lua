@@ -52,8 +52,17 @@ local Map = {}
 Map.__name = "hearsay.dict"
 Map.__index = Map
 Map.__hearsay_data = TABLES
-Map.__newindex = expect.no_fields(
-  "a dict has no fields. Write map:set(key, value), and read with map:get(key)")
+
+-- Takes only methods. Data in a field would read back, but neither the store nor a snapshot would
+-- have it.
+---@param name any
+---@param value any
+function Map:__newindex(name, value)
+  if type(value) ~= "function" then
+    error("a dict has no fields. Write map:set(key, value), and read with map:get(key)", 2)
+  end
+  rawset(self, name, value)
+end
 
 local dict = {}
 

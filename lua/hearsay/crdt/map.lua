@@ -135,9 +135,21 @@ local MAX_WARNINGS = 10
 local Map = { __name = "hearsay.map" }
 Map.__index = Map
 Map.__hearsay_data = false
-Map.__newindex = expect.no_fields(
-  "a crdt.map has no fields. Write map:put(key, value), and read with map:get(key)",
-  { changes = true, timer = true, pending = true, disk = true, _wall_clocks = true })
+
+-- The fields that the library sets after it has made the map.
+local LATER = { changes = true, timer = true, pending = true, disk = true, _wall_clocks = true }
+
+-- Takes a script's own data fields only while it loads, since every start then sets them again. A
+-- later `map[key] = value` would read back, but no disk and no peer would have it.
+---@param name any
+---@param value any
+function Map:__newindex(name, value)
+  if not LATER[name] and type(value) ~= "function" and self.node and rawget(self.node, "id") then
+    error("a crdt.map takes no new field after init. Write map:put(key, value), and read with "
+      .. "map:get(key)", 2)
+  end
+  rawset(self, name, value)
+end
 
 local map = {}
 

@@ -114,18 +114,4 @@ function expect.nothing(where, got, ...)
   expect.no_more(where, ...)
 end
 
---- Returns the `__newindex` of a map, which then takes only methods. A value in `map[key]` would
---- read back, but no disk, snapshot or peer would have it.
----@param message string the error, which names the map's own methods
----@param own? table<string, true> the fields that the library sets after it has made the map
----@return fun(map: table, name: any, value: any)
-function expect.no_fields(message, own)
-  return function(map, name, value)
-    if not (own and own[name]) and type(value) ~= "function" then
-      error(message, 2)
-    end
-    rawset(map, name, value)
-  end
-end
-
 return expect

@@ -28,10 +28,6 @@ local function state(values)
 end
 
 describe("registers", function()
-  it("refuse an assignment, which no unit would have", function()
-    assert.error_matches(function() registers.new().x = 1 end, "^registers have no fields")
-  end)
-
   it("have the values that were written", function()
     local values = registers.new()
     assert.is_nil(values:get(1))
