@@ -95,7 +95,7 @@ $(BUILD)/embedded.c: $(BUNDLED) $(BUILD)/bundled $(EMBED)
 	@$(EMBED) $(if $(filter $(BUILD)/embed,$(EMBED)),--compile) $(BUILD)/embedded.bin $(BUNDLED) >$@
 
 # A tool of the build needs no hardening, which would make a link with LTO warn.
-$(BUILD)/embed: $(BUILD)/core/main/embed.o $(HOST_LIBRARY) $(BUILD)/lua.libs
+$(BUILD)/embed $(BUILD)/precompile: $(BUILD)/%: $(BUILD)/core/main/%.o $(HOST_LIBRARY) $(BUILD)/lua.libs
 	@$(filter-out -fhardened,$(LINK)) -o $@ $< $(HOST_LIBRARY) @$(BUILD)/lua.libs $(SYSTEM_LIBS)
 
 $(BUILD)/embedded.o: $(BUILD)/embedded.c core/main/embedded.h core/base/bundle.h
@@ -105,3 +105,13 @@ $(BUILD)/embedded.o: $(BUILD)/embedded.c core/main/embedded.h core/base/bundle.h
 $(BUILD)/bundled: SAYS = $(BUNDLED)
 $(BUILD)/bundled: FORCE
 	@$(WRITE_IF_CHANGED)
+
+# --- The bytecode of a clone's modules: see core/script/precompiled.h -----------------------------
+
+ifeq ($(EMBED),$(BUILD)/embed)
+sim: | build/precompiled
+endif
+
+# Programs that are running have mapped the old file, so the new one is written beside it.
+build/precompiled: $(BUILD)/precompile $(shell find lua -name '*.lua' ! -path 'lua/types/*')
+	@$^ >$@.$$$$ && mv $@.$$$$ $@

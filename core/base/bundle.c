@@ -57,3 +57,17 @@ FILE *bundle_open(const char *path)
   errno = ENOENT;
   return nullptr;
 }
+
+int bundle_read(const char *path, struct bytes *content)
+{
+  char block[4096];
+  FILE *file = bundle_open(path);
+  if (file == nullptr)
+    return -1;
+  int result = 0;
+  while (result == 0 && !feof(file)) {
+    size_t count = fread(block, 1, sizeof block, file);
+    result = ferror(file) ? -1 : bytes_append(content, block, count);
+  }
+  return fclose(file) != 0 ? -1 : result;
+}

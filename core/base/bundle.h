@@ -4,6 +4,8 @@
 #ifndef HEARSAY_BASE_BUNDLE_H
 #define HEARSAY_BASE_BUNDLE_H
 
+#include "base/bytes.h"
+
 #include <stddef.h>
 #include <stdio.h>
 
@@ -31,5 +33,8 @@ const struct bundle_file *bundle_find(const char *path);
 /* Opens a file for reading: from the bundle if its path begins with BUNDLE_ROOT, and otherwise from
  * the disk. Fails as fopen does. */
 FILE *bundle_open(const char *path);
+
+/* Appends the whole content of the file that bundle_open opens. Returns 0, or -1 with errno. */
+[[nodiscard]] int bundle_read(const char *path, struct bytes *content);
 
 #endif

@@ -5,25 +5,12 @@
 #include "base/bundle.h"
 #include "base/hash.h"
 #include "base/lz.h"
+#include "script/precompiled.h"
 
 #include <lauxlib.h>
 
 #include <inttypes.h>
 #include <stdio.h>
-
-static int read_file(const char *path, struct bytes *content)
-{
-  char block[4096];
-  FILE *file = fopen(path, "rb");
-  if (file == nullptr)
-    return -1;
-  int result = 0;
-  while (result == 0 && !feof(file)) {
-    size_t count = fread(block, 1, sizeof block, file);
-    result = ferror(file) ? -1 : bytes_append(content, block, count);
-  }
-  return fclose(file) != 0 ? -1 : result;
-}
 
 static void print_string(struct slice s)
 {
@@ -70,12 +57,6 @@ static bool is_module(const char *path)
          strcmp(extension, ".lua") == 0;
 }
 
-static int append_code(lua_State *L, const void *data, size_t length, void *code)
-{
-  (void)L;
-  return bytes_append(code, data, length);
-}
-
 /* Compiles a module under the name that it has in the executable. A module with a syntax error gets
  * no bytecode, so that `require` reports the error as it does in a clone. */
 static int compile(const char *path, struct slice source, struct bytes *code)
@@ -84,9 +65,7 @@ static int compile(const char *path, struct slice source, struct bytes *code)
   if (L == nullptr)
     return -1;
   const char *name = lua_pushfstring(L, "@" BUNDLE_ROOT "/%s", path);
-  int status = luaL_loadbufferx(L, source.data, source.length, name, "t");
-  if (status == LUA_OK && lua_dump(L, append_code, code, 0) != 0)
-    status = LUA_ERRMEM;
+  const int status = precompiled_dump(L, source, name, code);
   lua_close(L);
   return status == LUA_ERRMEM ? -1 : 0;
 }
@@ -94,7 +73,7 @@ static int compile(const char *path, struct slice source, struct bytes *code)
 static int embed_file(FILE *data, const char *path, bool compiles, uint64_t *hash)
 {
   struct bytes content = {}, code = {};
-  int result = read_file(path, &content);
+  int result = bundle_read(path, &content);
   struct slice source = {content.data, content.length};
   if (result == 0 && compiles && is_module(path))
     result = compile(path, source, &code);

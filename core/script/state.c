@@ -5,6 +5,7 @@
 #include "script/chunks.h"
 #include "script/lazy.h"
 #include "script/pins.h"
+#include "script/precompiled.h"
 #include "script/sandbox.h"
 #include "script/shared.h"
 #include "script/slips.h"
@@ -103,6 +104,8 @@ static int set_up(lua_State *L)
   luaL_openlibs(L);
   value_open(L);
   seed_random(L, o->random_seed);
+  if (o->limits == nullptr && !o->is_sandboxed) /* not a node, which loads only a few modules */
+    precompiled_replace_searcher(L);
   if (!o->is_sandboxed)
     set_path(L, o->root);
   if (o->open_modules != nullptr)
