@@ -35,9 +35,13 @@ struct platform_vtable {
 
   /* Opens or creates a file of the node with this id, and locks it. The name may have letters,
    * digits and ".-_+", and must not begin with '.' or '-'. Returns NULL with `e` filled on
-   * failure. A platform without a disk leaves this function and the next two NULL; a script then
+   * failure. A platform without a disk leaves this function and the next three NULL; a script then
    * gets an error when it opens a log. */
   struct file *(*open)(void *ctx, struct slice node, struct slice name, struct error *e);
+
+  /* Opens a file that `list` has named, only to read it. It creates and changes nothing. Returns
+   * NULL with `e` filled on failure, and if somebody has the file from `open`. */
+  struct file *(*open_to_read)(void *ctx, struct slice node, struct slice name, struct error *e);
 
   /* Appends the names of the node's files to `names`, in any order, each ending in a zero byte.
    * Returns 0, or -1 with `e` filled. */

@@ -81,6 +81,7 @@ static const struct platform_vtable vtable = {
   .pending = pending,
   .log = log_line,
   .open = open_file,
+  .open_to_read = open_file,
   .list = list_files,
   .remove = remove_file,
 };

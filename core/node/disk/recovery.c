@@ -76,7 +76,9 @@ static bool begins_with(struct node *n, struct slice name, struct slice key)
   struct error ignored;
   struct wal_found found;
   struct peek p = {.key = key};
-  struct file *f = recovery_file(n, name, "", &ignored); /* fails if the log is open */
+  const struct platform *platform = &n->platform;
+  struct file *f =
+    platform->vtable->open_to_read(platform->ctx, bytes_slice(&n->id), name, &ignored);
   if (f == nullptr)
     return false;
   (void)wal_read(f, take_first, &p, &found, &ignored);

@@ -35,6 +35,17 @@ local AS_BEFORE = [[
   durable.replica("map.log", map)]] .. USE
 local IMPORTED, CHANGED = { 3, 5, 1, 7 }, { 4, 6, 2, 4 }
 
+it("the search for those files creates nothing, not even the target of a link", function()
+  local sh = dofile("tests/helpers/shell.lua").open(finally)
+  sh:run("mkdir -p data/n0 far && ln -s ../../far/notes.txt data/n0/notes && mkfifo data/n0/pipe",
+    { cwd = sh.folder })
+  local init = sh:write("init", '{"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,'
+    .. '"node_id":"n0","node_ids":["n0"]}}\n')
+  assert.matches("init_ok",
+    sh:run(("./node --data %s challenges/echo_1.lua <%s"):format(sh:path("data"), init)).out)
+  assert.equal("", sh:run("ls " .. sh:path("far")).out)
+end)
+
 describe("the files of release 0.18.0", function()
   local files
   setup(function() files = lab.files(lab.start(OLD)) end)
