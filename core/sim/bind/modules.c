@@ -2,6 +2,7 @@
 
 static const luaL_Reg modules[] = {{"hearsay.editor", bind_editor},
                                    {"hearsay.edn", bind_edn},
+                                   {"hearsay.folders", bind_folders},
                                    {"hearsay.graph_figures", bind_graph_figures},
                                    {"hearsay.images", bind_images},
                                    {"hearsay.inputs", bind_inputs},

@@ -7,6 +7,7 @@
 /* Module openers, as require calls them. */
 int bind_editor(lua_State *L);        /* hearsay.editor: a line from a terminal, for the console */
 int bind_edn(lua_State *L);           /* hearsay.edn: reads the histories of Jepsen */
+int bind_folders(lua_State *L);       /* hearsay.folders: makes folders and links */
 int bind_graph_figures(lua_State *L); /* hearsay.graph_figures: distances and clustering */
 int bind_images(lua_State *L);        /* hearsay.images: temporary files that all threads share */
 int bind_inputs(lua_State *L);        /* hearsay.inputs: the files that runs have read */

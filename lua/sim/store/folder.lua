@@ -3,24 +3,18 @@
 
 local escape = require "sim.base.escape"
 local failure = require "sim.base.failure"
+local folders = require "hearsay.folders"
 local sorted = require "hearsay.sorted"
 local system = require "sim.base.system"
 
 local folder = {}
 
--- Runs a shell command, replacing each %s with a quoted path. Returns true, or nil and the end of
--- the error message, such as "Permission denied".
-local function run(command, ...)
-  local paths = { ... }
-  for i, path in ipairs(paths) do
-    paths[i] = escape.path(path)
-  end
-  local ok, text = system.run(command:format(table.unpack(paths)))
-  return ok and true, text and text:match("[^:%s][^:]*$")
+local function remove(path)
+  system.run("rm -rf " .. escape.path(path))
 end
 
 local function refuse(path, why)
-  failure.raise(("cannot write results to %s: %s"):format(path, why or "the command was stopped"))
+  failure.raise(("cannot write results to %s: %s"):format(path, why))
 end
 
 --- Makes a new folder `ROOT/GROUP/NAME`, with a suffix if that name is taken. Raises a failure if
@@ -36,7 +30,10 @@ function folder.create(root, group, name)
   while true do
     local path = root .. "/" .. place
     if not system.exists(path) then
-      local ok, why = run("mkdir -p %s && mkdir %s", path:match("^(.*)/"), path)
+      local ok, why = folders.make_all(path:match("^(.*)/"))
+      if ok then
+        ok, why = folders.make(path)
+      end
       if ok then
         return place
       elseif not system.exists(path) then -- otherwise another process took the name first
@@ -53,30 +50,33 @@ local function write_all(path, texts)
   for _, name in ipairs(sorted.keys(texts)) do
     local inner = name:match("^(.-)/")
     if inner and not made[inner] then
-      local ok, why = run("mkdir %s", path .. "/" .. inner)
+      local ok, why = folders.make(path .. "/" .. inner)
       made[inner] = ok or refuse(path, why)
     end
     failure.need(system.write(path .. "/" .. name, texts[name]))
   end
 end
 
--- Creates the links `latest`, `current` and `GROUP/latest`, as Maelstrom does. Each link is created
--- inside the new folder and then renamed, which replaces the old link atomically.
-local function point_to(root, place)
-  local path, group, name = root .. "/" .. place, place:match("^(.*)/(.*)$")
-  local drafts = { path .. "/.latest", path .. "/.current", path .. "/.of-group" }
-  local ok, why = run("ln -s %s %s && ln -s %s %s && ln -s %s %s", place, drafts[1], place,
-    drafts[2], name, drafts[3])
+-- Points the link at `path` to `target`. The link is created in the new folder `inside` and then
+-- renamed, which replaces the old link atomically. Returns true, or nil and the system's message.
+local function replace_link(path, target, inside)
+  local draft = inside .. "/.link"
+  local ok, why = folders.make_link(target, draft)
   if ok then
-    ok, why = os.rename(drafts[1], root .. "/latest")
-    os.rename(drafts[2], root .. "/current") -- these two fail if the user has such a folder
-    os.rename(drafts[3], root .. "/" .. group .. "/latest")
-  end
-  for _, draft in ipairs(drafts) do
+    ok, why = os.rename(draft, path)
     os.remove(draft)
   end
+  return ok, why and why:match("[^:%s][^:]*$")
+end
+
+-- Creates the links `latest`, `current` and `GROUP/latest`, as Maelstrom does.
+local function point_to(root, place)
+  local path, group, name = root .. "/" .. place, place:match("^(.*)/(.*)$")
+  local ok, why = replace_link(root .. "/latest", place, path)
+  replace_link(root .. "/current", place, path) -- these two fail if the user has such a folder
+  replace_link(root .. "/" .. group .. "/latest", name, path)
   failure.need(ok, why and ("the results are in %s, but %s/latest cannot point to them: %s"):format(
-    path, root, why:match("[^:%s][^:]*$")))
+    path, root, why))
 end
 
 --- Writes a file that is not a run into a new folder `ROOT/GROUP/TIME`, and points only
@@ -90,12 +90,14 @@ function folder.keep(root, group, name, text)
   local path = root .. "/" .. place
   local ok, why = system.write(path .. "/" .. name, text)
   if not ok then
-    run("rm -rf %s", path)
+    remove(path)
     failure.raise(why)
   end
-  ok, why = run("ln -s %s %s", place:match("[^/]*$"), path .. "/.latest")
-  if not (ok and os.rename(path .. "/.latest", root .. "/" .. group .. "/latest")) then
-    refuse(root .. "/" .. group .. "/latest", why or "it is not a link")
+  local link = root .. "/" .. group .. "/latest"
+  ok, why = replace_link(link, place:match("[^/]*$"), path)
+  if not ok then
+    local is_taken = system.exists(link) and not folders.read_link(link)
+    refuse(link, is_taken and "it is not a link" or why)
   end
 end
 
@@ -109,7 +111,7 @@ function folder.fill(root, place, texts)
   local path = root .. "/" .. place
   local _, message = failure.catch(write_all, path, texts)
   if message then
-    run("rm -rf %s", path)
+    remove(path)
     failure.raise(message)
   end
   point_to(root, place)

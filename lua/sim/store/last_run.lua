@@ -5,6 +5,7 @@ local bundle = require "hearsay.bundle"
 local clone = require "sim.program.clone"
 local digest = require "hearsay.digest"
 local escape = require "sim.base.escape"
+local folders = require "hearsay.folders"
 local groups = require "sim.options.groups"
 local inputs = require "hearsay.inputs"
 local json = require "hearsay.json"
@@ -60,7 +61,7 @@ end
 ---@return string[]
 local function places()
   local cache = assets.user_cache()
-  return { STORE, cache and ("%s/stores/%s"):format(cache, hash_of((system.run("pwd -P")))) }
+  return { STORE, cache and ("%s/stores/%s"):format(cache, hash_of(folders.current())) }
 end
 
 --- Creates and returns the store folder, or a folder in the user's cache if the store is not
@@ -68,8 +69,7 @@ end
 ---@return string? # the folder; nil if neither is writable
 function last_run.folder()
   return lists.find(places(), function(folder)
-    local path = escape.path(folder)
-    return system.run(("mkdir -p %s && test -w %s"):format(path, path))
+    return folders.make_all(folder) and folders.is_writable(folder)
   end)
 end
 
@@ -77,7 +77,7 @@ end
 -- that one of them has run.
 ---@return string
 local function latest()
-  return escape.terminal(system.run(("readlink %s/latest"):format(STORE)) or "")
+  return escape.terminal(folders.read_link(STORE .. "/latest") or "")
 end
 
 ---@return table<string, string>
@@ -159,7 +159,7 @@ end
 ---@return sim.LastRun?
 function last_run.read()
   local written = lists.find(places(), function(folder)
-    return system.run("test -w " .. escape.path(folder .. "/."))
+    return folders.is_writable(folder .. "/.")
   end)
   local last = json.decode(system.read((written or STORE) .. "/" .. NAME) or "null")
   return type(last) == "table" and not check(last) and last.after == latest() and last or nil
