@@ -62,6 +62,44 @@ describe("scripts/test", function()
     assert.matches("\n1 passed, 1 failed\n$", sh:run(command_for("mixed_spec.lua")).out)
   end)
 
+  it("deals the tests of a split tier out to its parts", function()
+    local tests = { "-- #split slow 3" }
+    for i = 1, 7 do
+      table.insert(tests, ('it("", function() end) it("#%s", function() print("ran %d") end)')
+        :format("slow", i))
+    end
+    sh:write("split_spec.lua", table.concat(tests, "\n"))
+    assert.matches("\n7 passed, 0 failed\n$", sh:run(command_for("split_spec.lua:slow")).out)
+    assert.equal("1 4 7\n2 5\n3 6\n", sh:run("for log in results/*.log; do "
+      .. "grep -o 'ran .' $log | cut -c 5 | xargs; done", { cwd = sh.folder }).out)
+    assert.matches("^ok [^\n]*\n7 passed, 0 f", sh:run(command_for("split_spec.lua:quick")).out)
+    assert.matches("@3/3 .*\n14 passed, 0 failed\n$", sh:run(command_for("split_spec.lua")).out)
+  end)
+
+  it("points out a part that takes too much processor time, and lets it pass", function()
+    sh:write("runner", (shell.read("scripts/test"):gsub("\nMAX_CPU_S=180\n", "\nMAX_CPU_S=-1\n")))
+    sh:write("long", "#!/bin/sh\necho 1..1; echo ok 1 - a\n")
+    sh:run("chmod +x runner long", { cwd = sh.folder })
+    local ran = sh:run((command_for("long"):gsub("scripts/test", sh:path("runner"))))
+    assert.matches("1 passed[^\n]*\n    note: this is over .* split it", ran.out)
+    assert.equal(0, ran.status)
+  end)
+
+  it("runs parts that mostly wait side by side, each with its own network", function()
+    if not os.execute("scripts/isolated --new true 2>/dev/null") then
+      return pending("needs network namespaces")
+    end
+    -- Both block until the other has opened the pipe.
+    for name, redirection in pairs({ test_real_time = "<", test_unblock = ">" }) do
+      sh:write(name, ("#!/bin/sh\nreadlink /proc/self/ns/net >$0.net; : %s%s\n"
+        .. "echo 1..1; echo ok 1 - a\n"):format(redirection, sh:path("pipe")))
+    end
+    sh:run("mkfifo pipe; chmod +x test_*", { cwd = sh.folder })
+    local ran = sh:run(command_for("test_real_time") .. " " .. sh:path("test_unblock"))
+    assert.matches("\n2 passed, 0 failed\n$", ran.out)
+    assert.not_equal(sh:read("test_real_time.net"), sh:read("test_unblock.net"))
+  end)
+
   it("runs each program in just one part", function()
     local paths = {}
     for i = 1, 5 do

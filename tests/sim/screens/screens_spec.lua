@@ -1,6 +1,8 @@
 -- Runs the commands of each file in tests/sim/screens/recorded, and compares their whole output
 -- with the file. UPDATE=1 rewrites the files. Each screen in a terminal must also follow the rules
 -- of rules.lua, both as it is recorded and at another width.
+--
+-- #split slow 5
 
 local recording = dofile("tests/sim/screens/recording.lua")
 local rules = dofile("tests/sim/screens/rules.lua")

@@ -1,4 +1,6 @@
 -- #slow
+-- #split slow 2
+-- #split full 34
 -- The rule of hearsay.gossip.link, for every protocol of the library: while a node lacks a value
 -- that it should get, a timer or a round will send that value.
 --
