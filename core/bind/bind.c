@@ -3,6 +3,9 @@
 #include "node/tasks/task_data.h"
 #include "script/slips.h"
 
+/* The index of a type's methods in its metatable. A type may replace its __index by a function. */
+enum { METHODS_SLOT = 1 };
+
 void bind_new_type(lua_State *L, const char *name, const luaL_Reg *meta, const luaL_Reg *methods)
 {
   static const luaL_Reg none[] = {{nullptr, nullptr}};
@@ -12,10 +15,19 @@ void bind_new_type(lua_State *L, const char *name, const luaL_Reg *meta, const l
   lua_newtable(L); // metatable methods
   lua_pushvalue(L, -2);
   luaL_setfuncs(L, methods, 1);
+  lua_pushvalue(L, -1);
+  lua_rawseti(L, -3, METHODS_SLOT);
   lua_setfield(L, -2, "__index"); // metatable
   lua_pushstring(L, name);
   lua_setfield(L, -2, "__metatable"); /* what getmetatable returns */
   lua_pop(L, 1);
+}
+
+void bind_push_methods(lua_State *L, const char *type)
+{
+  luaL_getmetatable(L, type);
+  lua_rawgeti(L, -1, METHODS_SLOT); // metatable methods
+  lua_remove(L, -2);
 }
 
 int bind_push_result(lua_State *L, int result, const struct error *e)
@@ -71,30 +83,6 @@ void bind_refuse(lua_State *L, const char *where, int argument, const char *expe
   lua_pushstring(L, expected);
   lua_pushvalue(L, argument);
   lua_call(L, 4, 0);
-}
-
-/* Whether an argument is a list, and the next one its length. seen:since, seen:difference and
- * log:read return those, so `a:merge(b:since(version))` passes both. */
-static bool is_list_with_length(lua_State *L, int argument)
-{
-  return lua_isinteger(L, argument + 1) && value_is_array(L, argument) &&
-         luaL_len(L, argument) == lua_tointeger(L, argument + 1);
-}
-
-void bind_refuse_surplus(lua_State *L, const char *where, int count)
-{
-  const int top = lua_gettop(L);
-  for (int argument = 1; argument <= count; argument++)
-    if (is_list_with_length(L, argument))
-      return;
-  state_require(L, "hearsay.internal.expect"); // expect
-  lua_getfield(L, -1, "no_more");
-  lua_pushstring(L, where);
-  lua_pushvalue(L, count + 1);
-  if (top > count + 1)
-    lua_pushvalue(L, count + 2);
-  lua_call(L, lua_gettop(L) - top - 2, 0);
-  lua_settop(L, top);
 }
 
 void bind_check_intake(lua_State *L, const char *check, int argument, struct slice text)

@@ -49,7 +49,6 @@ static int64_t wall_us(lua_State *L)
  * @treturn string such as "n1-3f9k2m0q-17" */
 static int counter(lua_State *L)
 {
-  bind_no_more(L, "ids.counter", 0);
   struct generator *g = ready(L);
   struct bytes *text = value_scratch(L);
   if (ids_counter(&g->ids, bytes_slice(&node_of(L)->id), text) != 0)
@@ -70,7 +69,6 @@ static int refuse_date(lua_State *L)
  * @raise if the clock shows a date from September 2093 on */
 static int flake(lua_State *L)
 {
-  bind_no_more(L, "ids.flake", 0);
   struct generator *g = ready(L); /* raises unless there is a node, which wall_us needs */
   const size_t count = node_of(L)->count;
   if (count > IDS_NODES_MAX)
@@ -87,7 +85,6 @@ static int flake(lua_State *L)
  * @raise if the date of the clock does not fit */
 static int uuid7(lua_State *L)
 {
-  bind_no_more(L, "ids.uuid7", 0);
   char id[IDS_UUID7_LENGTH];
   struct generator *g = ready(L);
   if (ids_uuid7(&g->ids, wall_us(L), id) != 0)

@@ -30,7 +30,6 @@ static bool check_flag(lua_State *L, const char *where, int argument)
  * @raise if JSON has no such value; the message contains the path to it */
 static int encode(lua_State *L)
 {
-  bind_no_more(L, "json.encode", 2);
   luaL_checkany(L, 1);
   struct error e;
   if (value_push_text(L, 1, check_flag(L, "json.encode", 2) ? VALUE_SORTED_KEYS : 0, &e) != 0)
@@ -47,7 +46,6 @@ static int encode(lua_State *L)
  * @return the value; or nil and a message with the position of the wrong byte, from 0 */
 static int decode(lua_State *L)
 {
-  bind_no_more(L, "json.decode", 3);
   struct slice text = bind_check_slice(L, 1);
   int flags = (check_flag(L, "json.decode", 2) ? VALUE_UNIQUE_KEYS : 0) |
               (check_flag(L, "json.decode", 3) ? VALUE_WIDE : 0);
@@ -60,7 +58,6 @@ static int decode(lua_State *L)
  * @treturn table t itself */
 static int array(lua_State *L)
 {
-  bind_no_more(L, "json.array", 1);
   if (lua_isnoneornil(L, 1)) {
     lua_settop(L, 0);
     lua_newtable(L);
@@ -80,7 +77,6 @@ static int array(lua_State *L)
  * @treturn boolean */
 static int is_array(lua_State *L)
 {
-  bind_no_more(L, "json.is_array", 1);
   lua_pushboolean(L, value_is_array(L, 1));
   return 1;
 }
@@ -91,7 +87,6 @@ static int is_array(lua_State *L)
  * @raise if the text is not valid */
 static int raw(lua_State *L)
 {
-  bind_no_more(L, "json.raw", 1);
   struct slice text = bind_check_slice(L, 1);
   struct error e;
   if (value_decode(L, text, 0, &e) != 0)

@@ -173,7 +173,6 @@ static struct entries_range find(lua_State *L, struct slice key, struct log_quer
  *   error 12 for a value that is nested too deeply to be read back, and 11 if the memory is full */
 static int append(lua_State *L)
 {
-  bind_no_more(L, "log:append", 3);
   char digits[NUMBER_INT_MAX];
   (void)check(L);
   struct slice key = bind_check_slice(L, 2);
@@ -199,7 +198,6 @@ static int append(lua_State *L)
  * @raise as append, and as read */
 static int insert(lua_State *L)
 {
-  bind_no_more(L, "log:insert", 4);
   char digits[NUMBER_INT_MAX];
   struct slice key = check_key(L);
   int64_t offset = check_offset(L, 3);
@@ -221,7 +219,6 @@ static int insert(lua_State *L)
  * @treturn integer the committed offset now */
 static int commit(lua_State *L)
 {
-  bind_no_more(L, "log:commit", 3);
   struct slice key = check_key(L);
   struct logs *l = lua_touserdata(L, 1);
   int64_t offset = check_offset(L, 3);
@@ -242,7 +239,6 @@ static int commit(lua_State *L)
  * @treturn integer the start offset now */
 static int retain(lua_State *L)
 {
-  bind_no_more(L, "log:retain", 3);
   struct slice key = check_key(L);
   struct logs *l = lua_touserdata(L, 1);
   int64_t offset = check_offset(L, 3);
@@ -296,7 +292,6 @@ static struct entries_range find_entries(lua_State *L)
  * @raise if the file was damaged after opening */
 static int read(lua_State *L)
 {
-  bind_no_more(L, "log:read", 6);
   struct entries_range range = find_entries(L);
   lazy_push(L, range.text, (lua_Integer)range.count);
   lua_pushinteger(L, (lua_Integer)range.count);
@@ -316,7 +311,6 @@ static int read(lua_State *L)
  * @raise as read */
 static int entries(lua_State *L)
 {
-  bind_no_more(L, "log:entries", 6);
   return bind_push_decoded(L, find_entries(L).text);
 }
 
@@ -335,7 +329,6 @@ static int push_offset(lua_State *L, int64_t offset)
  * @treturn ?integer nil if the key never had entries or a start offset */
 static int last(lua_State *L)
 {
-  bind_no_more(L, "log:last", 2);
   const struct slice key = check_key(L);
   return push_offset(L, log_key(check_open(L), key).last);
 }
@@ -345,7 +338,6 @@ static int last(lua_State *L)
  * @treturn ?integer nil if there is none */
 static int committed(lua_State *L)
 {
-  bind_no_more(L, "log:committed", 2);
   const struct slice key = check_key(L);
   return push_offset(L, log_key(check_open(L), key).committed);
 }
@@ -355,7 +347,6 @@ static int committed(lua_State *L)
  * @treturn integer 0 unless retain has set it */
 static int start(lua_State *L)
 {
-  bind_no_more(L, "log:start", 2);
   const struct slice key = check_key(L);
   return push_offset(L, log_key(check_open(L), key).start);
 }
@@ -365,7 +356,6 @@ static int start(lua_State *L)
  * @treturn integer */
 static int count(lua_State *L)
 {
-  bind_no_more(L, "log:count", 2);
   const struct slice key = check_key(L);
   lua_pushinteger(L, (lua_Integer)log_key(check_open(L), key).count);
   return 1;
@@ -375,7 +365,6 @@ static int count(lua_State *L)
  * @treturn table array of strings */
 static int keys(lua_State *L)
 {
-  bind_no_more(L, "log:keys", 1);
   const struct log *l = check(L)->log;
   size_t key_count;
   struct slice *names;
@@ -445,7 +434,6 @@ static int wait_for_sync(lua_State *L, int status, lua_KContext records)
  * @raise as node.sleep */
 static int sync_log(lua_State *L)
 {
-  bind_no_more(L, "log:sync", 1);
   struct error e;
   const struct logs *l = check(L);
   if (l->disk == nullptr)
@@ -483,7 +471,6 @@ static int wait_for_compaction(lua_State *L, int status, lua_KContext has_begun)
  * @raise as node.sleep */
 static int compact(lua_State *L)
 {
-  bind_no_more(L, "log:compact", 1);
   if (check(L)->disk == nullptr)
     return bind_push_result(L, 1, nullptr);
   (void)task_that_may_wait(L, "log:compact");
@@ -495,7 +482,6 @@ static int compact(lua_State *L)
  * @treturn integer the number of its files: 1, or 0 for logs in memory */
 static int size(lua_State *L)
 {
-  bind_no_more(L, "log:size", 1);
   const struct durable *disk = check(L)->disk;
   lua_pushinteger(L, disk != nullptr ? (lua_Integer)disk->wal.current.bytes : 0);
   lua_pushinteger(L, disk != nullptr);
@@ -507,7 +493,6 @@ static int size(lua_State *L)
  *   torn write that it cut off; and after a salvage `dropped_bytes`, the length of the damage */
 static int recovered(lua_State *L)
 {
-  bind_no_more(L, "log:recovered", 1);
   const struct durable *disk = check(L)->disk;
   struct recovered found = {};
   if (disk != nullptr)
@@ -581,13 +566,10 @@ static void release(lua_State *L, struct logs *l)
   state_charge(L, &l->charged, 0);
 }
 
-static int new_logs(lua_State *L);
-
 /* Returns whether a table is this module, which a call with a colon passes. */
-static int is_module(lua_State *L, int index)
+static bool is_module(lua_State *L, int index)
 {
-  (void)lua_getfield(L, index, "new");
-  const int has_new = lua_tocfunction(L, -1) == new_logs;
+  const bool has_new = lua_getfield(L, index, "new") == LUA_TFUNCTION;
   lua_pop(L, 1);
   return has_new;
 }
@@ -600,7 +582,6 @@ static int new_logs(lua_State *L)
     bind_refuse(L, "log.new", 1, "no name, since these logs are in memory (see log.open)");
   if (lua_istable(L, 1) && !is_module(L, 1))
     bind_refuse(L, "log.new", 1, "no options, since these logs are in memory (see log.open)");
-  bind_no_more(L, "log.new", 0);
   (void)push_logs(L, sizeof(struct logs));
   return 1;
 }
@@ -664,7 +645,6 @@ static int check_gate_option(lua_State *L)
  * @raise before init, and outside of a node */
 static int open_logs(lua_State *L)
 {
-  bind_no_more(L, "log.open", 2);
   struct error e;
   struct slice name = check_name(L);
   const int is_gated = check_gate_option(L);
@@ -709,7 +689,6 @@ static int close_if_open(lua_State *L, struct error *e)
  * @raise if that sync fails */
 static int close_logs(lua_State *L)
 {
-  bind_no_more(L, "log:close", 1);
   struct error e;
   return close_if_open(L, &e) == 0 ? 0 : luaL_error(L, "log:close: %s", e.text);
 }

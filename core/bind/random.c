@@ -21,7 +21,6 @@ static struct rng *check(lua_State *L)
  * @treturn number */
 static int unit(lua_State *L)
 {
-  bind_no_more(L, "random:unit", 1);
   lua_pushnumber(L, rng_unit(check(L)));
   return 1;
 }
@@ -31,7 +30,6 @@ static int unit(lua_State *L)
  * @treturn integer */
 static int upto(lua_State *L)
 {
-  bind_no_more(L, "random:upto", 2);
   struct rng *r = check(L);
   lua_Integer n = luaL_checkinteger(L, 2);
   luaL_argcheck(L, n > 0, 2, "expected at least 1");
@@ -44,7 +42,6 @@ static int upto(lua_State *L)
  * @treturn table the array */
 static int shuffle(lua_State *L)
 {
-  bind_no_more(L, "random:shuffle", 2);
   struct rng *r = check(L);
   luaL_checktype(L, 2, LUA_TTABLE);
   lazy_fill(L, 2);
@@ -70,7 +67,6 @@ static int shuffle(lua_State *L)
  * @treturn random */
 static int stream(lua_State *L)
 {
-  bind_no_more(L, "random.stream", 2);
   lua_Integer seed = luaL_checkinteger(L, 1);
   const char *name = luaL_checkstring(L, 2);
   struct rng *r = lua_newuserdatauv(L, sizeof *r, 0);

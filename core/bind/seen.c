@@ -118,7 +118,6 @@ static void tell_store(lua_State *L, const struct set *s, bool is_own)
  *   nesting.check, if the node could not keep the value or send it on */
 static int add(lua_State *L)
 {
-  bind_no_more(L, "seen:add", 2);
   struct set *s = check(L);
   charge(L, s);
   intake_check(L);
@@ -204,7 +203,6 @@ static int merge_as(lua_State *L, bool is_own)
  * @raise as add */
 static int merge(lua_State *L)
 {
-  bind_no_more(L, "seen:merge", 2);
   (void)check(L);
   if (lua_istable(L, 2) && node_of(L) != nullptr && task_serves_client(node_of(L)))
     check_values(L, 2);
@@ -229,7 +227,6 @@ int bind_merge_stored(lua_State *L)
  * @treturn boolean */
 static int has(lua_State *L)
 {
-  bind_no_more(L, "seen:has", 2);
   struct set *s = check_loaded(L);
   lua_pushboolean(L, lua_isinteger(L, 2) ? seen_has_int(s->seen, lua_tointeger(L, 2))
                                          : seen_has_text(s->seen, push_text(L, 2)));
@@ -240,7 +237,6 @@ static int has(lua_State *L)
  * @treturn integer */
 static int version(lua_State *L)
 {
-  bind_no_more(L, "seen:version", 1);
   lua_pushinteger(L, (lua_Integer)seen_count(check(L)->seen));
   return 1;
 }
@@ -270,7 +266,6 @@ static size_t check_version(lua_State *L, int argument)
  * @treturn integer the number of values in it */
 static int since(lua_State *L)
 {
-  bind_no_more(L, "seen:since", 3);
   struct set *s = check(L);
   size_t max_bytes = SIZE_MAX;
   if (lua_type(L, 3) == LUA_TNUMBER && lua_tonumber(L, 3) < (lua_Number)SIZE_MAX)
@@ -287,7 +282,6 @@ static int since(lua_State *L)
  * @treturn table array */
 static int values(lua_State *L)
 {
-  bind_no_more(L, "seen:values", 2);
   struct set *s = check_loaded(L);
   return bind_push_decoded(L, seen_since(s->seen, check_version(L, 2)));
 }
@@ -305,7 +299,6 @@ static size_t check_buckets(lua_State *L, lua_Integer count, int argument)
  * @treturn table array of integers */
 static int digest(lua_State *L)
 {
-  bind_no_more(L, "seen:digest", 2);
   struct set *s = check(L);
   size_t count = check_buckets(L, luaL_optinteger(L, 2, 64), 2);
   uint64_t sums[SEEN_BUCKETS];
@@ -326,7 +319,6 @@ static int digest(lua_State *L)
  * @treturn integer the number of values in it */
 static int difference(lua_State *L)
 {
-  bind_no_more(L, "seen:difference", 2);
   struct set *s = check(L);
   luaL_checktype(L, 2, LUA_TTABLE);
   lazy_fill(L, 2);
@@ -434,7 +426,6 @@ static void sample(const struct collection *self, collection_visitor *visit, voi
  * @treturn seen */
 static int new_set(lua_State *L)
 {
-  bind_no_more(L, "seen.new", 1);
   lua_settop(L, 1);
   struct set *s = lua_newuserdatauv(L, sizeof *s, 0);
   *s = (struct set){.splice = {items}, .collection = {.size = size_of, .sample = sample}};
@@ -466,7 +457,7 @@ int bind_seen(lua_State *L)
   bind_new_type(L, SEEN_TYPE, meta, methods);
   luaL_getmetatable(L, SEEN_TYPE); // metatable
   lua_pushvalue(L, -1);
-  lua_getfield(L, -1, "__index"); // metatable metatable methods
+  bind_push_methods(L, SEEN_TYPE); // metatable metatable methods
   lua_pushcclosure(L, get, 2);
   lua_setfield(L, -2, "__index"); // metatable
   luaL_newlib(L, functions);

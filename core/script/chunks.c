@@ -8,11 +8,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-struct source {
-  FILE *file;
-  char text[4096];
-};
-
 static void (*on_look)(const char *path);
 
 void chunks_on_look(void (*note)(const char *path))
@@ -26,12 +21,30 @@ void chunks_note_look(const char *path)
     on_look(path);
 }
 
-static const char *read_source(lua_State *L, void *ctx, size_t *length)
+/* Reads a file's source into `text`, and applies `edit` to it. Returns LUA_OK, LUA_ERRMEM, or -1 if
+ * there is no such file. */
+static int read_source(const char *path, const struct chunks_edit *edit, struct bytes *text)
 {
-  struct source *s = ctx;
-  (void)L;
-  *length = fread(s->text, 1, sizeof s->text, s->file);
-  return s->text;
+  enum { BLOCK_BYTES = 4096 };
+  chunks_note_look(path);
+  FILE *file = bundle_open(path);
+  if (file == nullptr)
+    return -1;
+  /* Skips a byte order mark and a #! line, as luaL_loadfile does. */
+  (void)!fscanf(file, "\xEF\xBB\xBF");
+  (void)!fscanf(file, "#%*[^\n]");
+  int status = LUA_OK;
+  for (size_t length = BLOCK_BYTES; length == BLOCK_BYTES; text->length += length) {
+    if (bytes_reserve(text, BLOCK_BYTES) != 0) {
+      status = LUA_ERRMEM;
+      break;
+    }
+    length = fread(text->data + text->length, 1, BLOCK_BYTES, file);
+  }
+  (void)fclose(file);
+  if (status == LUA_OK && edit != nullptr && edit->apply(edit->ctx, text) != 0)
+    status = LUA_ERRMEM;
+  return status;
 }
 
 static int append_code(lua_State *L, const void *data, size_t length, void *code)
@@ -41,10 +54,11 @@ static int append_code(lua_State *L, const void *data, size_t length, void *code
 }
 
 /* Compiles in a separate state, so the first node's memory looks like that of the others. */
-static int compile(struct chunk *c, struct source *s, const char *name, struct error *e)
+static int compile(struct chunk *c, struct slice text, const char *name, struct error *e)
 {
   lua_State *compiler = luaL_newstate();
-  int status = compiler == nullptr ? LUA_ERRMEM : lua_load(compiler, read_source, s, name, "t");
+  int status = compiler == nullptr ? LUA_ERRMEM
+                                   : luaL_loadbufferx(compiler, text.data, text.length, name, "t");
   if (status == LUA_OK && lua_dump(compiler, append_code, &c->code, 0) != 0)
     status = LUA_ERRMEM;
   if (status == LUA_ERRSYNTAX)
@@ -54,23 +68,38 @@ static int compile(struct chunk *c, struct source *s, const char *name, struct e
   return status;
 }
 
-int chunks_load(struct chunk **chunks, lua_State *L, const char *path, const char *name)
+/* Loads a file as chunks_load does, but straight into `L`. */
+static int load_uncached(lua_State *L, const char *path, const char *name,
+                         const struct chunks_edit *edit)
 {
+  struct bytes text = {};
+  const int read = read_source(path, edit, &text);
+  const int status = read == LUA_OK ? luaL_loadbufferx(L, text.data, text.length, name, "t") : read;
+  bytes_free(&text);
+  if (read == LUA_ERRMEM)
+    lua_pushliteral(L, "out of memory"); /* may raise, so it comes last */
+  return status;
+}
+
+int chunks_load(struct chunk **chunks, lua_State *L, const char *path, const char *name,
+                const struct chunks_edit *edit)
+{
+  if (chunks == nullptr)
+    return load_uncached(L, path, name, edit);
   struct chunk *c = *chunks;
   while (c != nullptr && strcmp(c->path, path) != 0)
     c = c->next;
   if (c == nullptr) {
-    chunks_note_look(path);
-    struct source s = {.file = bundle_open(path)};
+    struct bytes text = {};
     struct error e = {"out of memory"};
-    if (s.file == nullptr)
+    int status = read_source(path, edit, &text);
+    if (status == -1)
       return -1;
-    /* Skips a byte order mark and a #! line, as luaL_loadfile does. */
-    (void)!fscanf(s.file, "\xEF\xBB\xBF");
-    (void)!fscanf(s.file, "#%*[^\n]");
-    c = calloc(1, sizeof *c + strlen(path) + 1);
-    int status = c == nullptr ? LUA_ERRMEM : compile(c, &s, name, &e);
-    (void)fclose(s.file);
+    if (status == LUA_OK) {
+      c = calloc(1, sizeof *c + strlen(path) + 1);
+      status = c == nullptr ? LUA_ERRMEM : compile(c, bytes_slice(&text), name, &e);
+    }
+    bytes_free(&text);
     if (status != LUA_OK) {
       chunks_free(c);
       lua_pushstring(L, e.text); /* may raise, so it comes last */

@@ -13,10 +13,17 @@ struct chunk {
   char path[];
 };
 
+/* A change to a file's source before it is compiled. `apply` returns 0, or -1 on out of memory. */
+struct chunks_edit {
+  int (*apply)(const void *ctx, struct bytes *source);
+  const void *ctx;
+};
+
 /* Loads a file, whose name for Lua is `name`. Pushes the function and returns LUA_OK; or pushes an
- * error and returns the status; or returns -1 when there is no such file. */
+ * error and returns the status; or returns -1 when there is no such file. If `chunks` is NULL, the
+ * file is not cached. `edit` may be NULL. */
 [[nodiscard]] int chunks_load(struct chunk **chunks, lua_State *L, const char *path,
-                              const char *name);
+                              const char *name, const struct chunks_edit *edit);
 
 void chunks_free(struct chunk *chunks);
 

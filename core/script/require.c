@@ -41,10 +41,11 @@ void require_push(lua_State *L, const char *name)
 
 /* Loads a module's file. The chunk name must be at the top of the stack. Pushes the chunk and the
  * file name and returns 1, or returns 0 if there is no such file. */
-static int load_module(lua_State *L, const char *path)
+static int load_module(lua_State *L, const char *path, const struct chunks_edit *edit)
 {
   const char *name = lua_tostring(L, -1);
-  const int status = chunks_load(state_data(L)->chunks, L, path, name); // name function
+  struct chunk **cache = state_data(L)->is_sandboxed ? state_data(L)->chunks : nullptr;
+  const int status = chunks_load(cache, L, path, name, edit); // name function
   if (status == -1)
     return 0;
   if (status == LUA_ERRMEM)
@@ -66,7 +67,7 @@ static int search_folder(lua_State *L, const char *folder, const char *shown, co
   for (size_t i = 0; i < sizeof ends / sizeof *ends; i++) {
     int length = snprintf(path, sizeof path, "%s/%s%s", folder, place, ends[i]);
     const char *name = lua_pushfstring(L, "@%s/%s%s", shown, place, ends[i]); // tried name
-    if (length < (int)sizeof path && load_module(L, path))
+    if (length < (int)sizeof path && load_module(L, path, nullptr))
       return 1;
     lua_pushfstring(L, "%s\n\tno file '%s'", lua_tostring(L, -2), name + 1);
     lua_replace(L, -3);
@@ -105,7 +106,7 @@ static int search_installed(lua_State *L, const char *templates, const char *pla
     if (!find_file(pattern, place, path))
       continue;
     lua_pushfstring(L, "@%s", path);
-    if (load_module(L, path))
+    if (load_module(L, path, nullptr))
       return 1;
     lua_pop(L, 1);
   }
@@ -133,6 +134,15 @@ static void warn_of_hidden(lua_State *L, const char *own, const char *templates,
     lua_pop(L, 1);
     return;
   }
+}
+
+int require_search_edited(lua_State *L, const char *file, const struct chunks_edit *edit)
+{
+  char path[PATH_MAX];
+  if (snprintf(path, sizeof path, "%s/%s", state_data(L)->root, file) >= (int)sizeof path)
+    return 0;
+  lua_pushfstring(L, "@%s", state_data(L)->is_sandboxed ? file : path);
+  return load_module(L, path, edit) ? 2 : 0;
 }
 
 int require_search(lua_State *L)
@@ -252,7 +262,7 @@ int require_load_file(lua_State *L, const char *path, bool skips_cache)
   }
   if (skips_cache)
     return luaL_loadfilex(L, path, "t") == LUA_OK ? 1 : lua_error(L);
-  const int status = chunks_load(d->chunks, L, path, lua_pushfstring(L, "@%s", path));
+  const int status = chunks_load(d->chunks, L, path, lua_pushfstring(L, "@%s", path), nullptr);
   if (status == -1)
     return 0;
   return status == LUA_OK ? 1 : lua_error(L);

@@ -3,6 +3,8 @@
 #ifndef HEARSAY_SCRIPT_REQUIRE_H
 #define HEARSAY_SCRIPT_REQUIRE_H
 
+#include "script/chunks.h"
+
 #include <lua.h>
 
 /* Returns whether a call of `require` is in progress in this coroutine. */
@@ -14,6 +16,11 @@ void require_push(lua_State *L, const char *name);
 /* The searcher that `require` uses in the sandbox. It returns the loaded chunk and its file name to
  * Lua, or else a text that lists the files that it tried. */
 int require_search(lua_State *L);
+
+/* The end of a searcher that changes a module of the library while it loads. `file` is the module's
+ * path below the root. Returns the loaded chunk and its file name to Lua, or nothing if there is no
+ * such file. Raises. */
+int require_search_edited(lua_State *L, const char *file, const struct chunks_edit *edit);
 
 /* Makes `require` search a folder after the library, and before the installed modules. `require`
  * then warns when a file in that folder hides an installed module. Raises. */

@@ -67,22 +67,16 @@ end
 local dict = {}
 
 --- Makes an empty map.
----@param ... nil
 ---@return hearsay.dict.Map
-function dict.new(...)
-  expect.nothing("dict.new", ...)
+function dict.new()
   return setmetatable({ [TABLES] = { {} }, [UNDOS] = setmetatable({}, WEAK), [MASK] = 0,
     [ROOM] = SPLIT_AT, [HAS_COPIES] = false, [CHECKSUM] = false }, Map)
 end
 
 --- Returns the value of a key.
 ---@param key string
----@param surplus nil
 ---@return any value nil if there is none
-function Map:get(key, surplus)
-  if surplus ~= nil then
-    expect.no_more("map:get", surplus)
-  end
+function Map:get(key)
   local place = self[MASK] > 0 and type(key) == "string" and (hash(key) & self[MASK]) + 1 or 1
   if self[HAS_COPIES] then
     return copies.thaw(self[TABLES][place][key])
@@ -113,11 +107,7 @@ end
 --- Sets the value of a key. Raises error 11 for a client's request if the node's memory is full.
 ---@param key string any text in UTF-8
 ---@param value any any JSON value; nil removes the key
----@param surplus nil
-function Map:set(key, value, surplus)
-  if surplus ~= nil then
-    expect.no_more("map:set", surplus)
-  end
+function Map:set(key, value)
   if type(key) ~= "string" then
     error("map:set: expected a key, a string, got " .. type(key), 2)
   elseif not is_utf8(key) then
@@ -213,12 +203,8 @@ end
 --- Returns an iterator over the map's current contents, in parts. Each part is a table of keys and
 --- values. Later calls of `set` do not affect the result, so an unfinished iterator keeps the old
 --- values of changed keys in memory.
----@param surplus nil
 ---@return fun(): table<string, any>?
-function Map:parts(surplus)
-  if surplus ~= nil then
-    expect.no_more("map:parts", surplus)
-  end
+function Map:parts()
   local shards, undos, place, copy, key = self[TABLES], {}, 1, nil, nil
   for each = 1, #shards do
     undos[each] = begin_undo(self, each, undos)
@@ -270,10 +256,7 @@ function Map:_track_checksum()
 end
 
 --- Removes all keys.
-function Map:clear(surplus)
-  if surplus ~= nil then
-    expect.no_more("map:clear", surplus)
-  end
+function Map:clear()
   if shelves[self] then
     assert(replica.note_change(self)):note_clear()
   end
@@ -284,11 +267,7 @@ end
 
 --- Sets every key and value of a part that `parts` returned.
 ---@param part table<string, any>
----@param surplus nil
-function Map:add(part, surplus)
-  if surplus ~= nil then
-    expect.no_more("map:add", surplus)
-  end
+function Map:add(part)
   for key, value in pairs(part) do
     self:set(key, value)
   end

@@ -105,8 +105,7 @@ end
 --   may return nil and an error
 -- @tparam[opt] fun(keys:{string,...}):table script.committed_all in place of committed: returns key
 --   to offset
-function kafka.serve(script, ...)
-  expect.no_more("kafka.serve", ...)
+function kafka.serve(script)
   expect.that("kafka.serve", type(script) == "table" and rawget(script, 1) == nil,
     "a table of functions", script)
   take_options("kafka.serve", FUNCTIONS, script)
@@ -200,10 +199,7 @@ end
 -- @tparam[opt] integer max messages of a key at most
 -- @tparam[opt] integer below only messages with lower offsets than this
 -- @treturn table key to array
-function kafka.read(logs, offsets, keys, max, below, surplus)
-  if surplus ~= nil then
-    expect.no_more("kafka.read", surplus)
-  end
+function kafka.read(logs, offsets, keys, max, below)
   local function read(key, room)
     local frame = #json.encode(key) + #":[],"
     local entries, count, _, bytes = logs:read(key, offsets[key], max, below,
@@ -230,10 +226,7 @@ end
 -- @tparam string key
 -- @tparam number keep how many committed offsets to keep; math.huge keeps all
 -- @tparam[opt] integer below messages from this offset on count as not committed, and stay
-function kafka.retain(logs, key, keep, below, surplus)
-  if surplus ~= nil then
-    expect.no_more("kafka.retain", surplus)
-  end
+function kafka.retain(logs, key, keep, below)
   local after = math.min(logs:committed(key) or -1, logs:last(key) or -1) + 1
   local from = math.min(after, below or after) - keep
   if from > 0 then
@@ -247,10 +240,7 @@ end
 -- @tparam err err
 -- @return the value
 -- @raise `err` if the value is nil
-function kafka.need(value, err, surplus)
-  if surplus ~= nil then
-    expect.no_more("kafka.need", surplus)
-  end
+function kafka.need(value, err)
   if value == nil then
     error(err, 0)
   end
@@ -261,8 +251,7 @@ end
 -- @tparam store store see hearsay.kv
 -- @treturn fun(key:string,offset:integer) commit, as kafka.serve takes it
 -- @treturn fun(key:string):integer? committed, as kafka.serve takes it
-function kafka.commits_in(store, ...)
-  expect.no_more("kafka.commits_in", ...)
+function kafka.commits_in(store)
   local function commit(key, offset)
     kafka.need(store:update("committed " .. key, function(now)
       return offset > now and offset or nil

@@ -72,10 +72,7 @@ end
 -- @return[1] the value, or the default
 -- @treturn[2] nil
 -- @treturn[2] err key_does_not_exist, timeout, ..
-function Store:read(key, default, surplus)
-  if surplus ~= nil then
-    expect.no_more("store:read", surplus)
-  end
+function Store:read(key, default)
   need(key, "read", "key")
   local reply, err = self:ask { type = "read", key = key }
   if reply then
@@ -92,10 +89,7 @@ end
 -- @treturn[1] boolean true
 -- @treturn[2] nil
 -- @treturn[2] err after a time-out the value may be written, now or later
-function Store:write(key, value, surplus)
-  if surplus ~= nil then
-    expect.no_more("store:write", surplus)
-  end
+function Store:write(key, value)
   need(key, "write", "key")
   need(value, "write", "value")
   local reply, err = self:ask { type = "write", key = key, value = value }
@@ -112,10 +106,7 @@ end
 -- @treturn[2] nil
 -- @treturn[2] err precondition_failed, key_does_not_exist, ..; after a time-out it may be
 --   done, now or later
-function Store:cas(key, from, to, create, surplus)
-  if surplus ~= nil then
-    expect.no_more("store:cas", surplus)
-  end
+function Store:cas(key, from, to, create)
   expect.that("kv.cas", not create or create == true, "true or false for create", create)
   need(key, "cas", "key")
   need(from, "cas", "value to compare with")
@@ -131,10 +122,7 @@ end
 -- @treturn[1] boolean true
 -- @treturn[2] nil
 -- @treturn[2] err key_already_exists, ..; after a time-out it may be created, now or later
-function Store:create(key, value, surplus)
-  if surplus ~= nil then
-    expect.no_more("store:create", surplus)
-  end
+function Store:create(key, value)
   need(key, "create", "key")
   need(value, "create", "value")
   local ok, err = self:cas(key, NEVER_WRITTEN, value, true)
@@ -149,10 +137,7 @@ end
 -- @treturn[1] boolean true
 -- @treturn[2] nil
 -- @treturn[2] err timeout, ..; not_supported with kv.lww
-function Store:barrier(surplus)
-  if surplus ~= nil then
-    expect.no_more("store:barrier", surplus)
-  end
+function Store:barrier()
   if self.reads == "old" then
     return self:write("barrier of " .. node.id, ids.counter())
   elseif self.reads == "any" then
@@ -166,10 +151,7 @@ end
 -- @param key
 -- @param[opt] default
 -- @return like read
-function Store:read_newest(key, default, surplus)
-  if surplus ~= nil then
-    expect.no_more("store:read_newest", surplus)
-  end
+function Store:read_newest(key, default)
   need(key, "read_newest", "key")
   key = copies.of(key) -- the caller's table may change while this call waits
   local ok, err = self:barrier()
@@ -277,10 +259,7 @@ end
 -- @return[1] the new value, or the old one if `fn` returned nil
 -- @treturn[2] nil
 -- @treturn[2] err after the deadline the last error, such as precondition_failed
-function Store:update(key, fn, default, surplus)
-  if surplus ~= nil then
-    expect.no_more("store:update", surplus)
-  end
+function Store:update(key, fn, default)
   check_change(key, fn, "update")
   return self:change(key, fn, default, false)
 end
@@ -303,10 +282,7 @@ end
 -- @tparam function fn like that of update
 -- @param[opt] default like that of update
 -- @return like update; the error is not definite if nobody knows whether the last cas was done
-function Store:ensure(key, fn, default, surplus)
-  if surplus ~= nil then
-    expect.no_more("store:ensure", surplus)
-  end
+function Store:ensure(key, fn, default)
   check_change(key, fn, "ensure")
   return self:change(key, fn, default, true)
 end
@@ -330,8 +306,7 @@ end
 -- @tparam[opt=1] number options.cap longest pause after any try, in seconds
 -- @treturn store
 -- @raise on invalid options
-function Store:with(options, ...)
-  expect.no_more("store:with", ...)
+function Store:with(options)
   local parameters = take_options("kv.with", OPTIONS, options)
   for name in pairs(OPTIONS) do
     parameters[name] = parameters[name] or self[name]

@@ -402,10 +402,8 @@ end
 --- view and `view.passive` is the passive view. Both lists change in place, and a script must not
 --- modify them.
 ---@param options? hearsay.membership.start.options
----@param ... nil
 ---@return hearsay.membership.View
-function membership.start(options, ...)
-  expect.no_more("membership.start", ...)
+function membership.start(options)
   if node.id then
     expect.main_part("membership.start")
   end
@@ -423,9 +421,7 @@ end
 
 --- Registers a function that is called when a node becomes a neighbour or stops being one.
 ---@param fn fun(id: string, is_up: boolean) the listener, which must not wait
----@param ... nil
-function View:on_change(fn, ...)
-  expect.no_more("view:on_change", ...)
+function View:on_change(fn)
   if type(fn) ~= "function" then
     error("view:on_change: expected a function, got " .. type(fn), 2)
   end
@@ -435,10 +431,8 @@ end
 --- Makes a gossip policy use the active view as its neighbours. This works with every policy except
 --- `hub` and `direct`.
 ---@param spread table the object that `gossip.start` returned
----@param ... nil
 ---@return table # `spread`
-function View:serve(spread, ...)
-  expect.no_more("view:serve", ...)
+function View:serve(spread)
   spread.neighbours = self.neighbours
   if spread.change then
     self:on_change(function(id, is_up) spread:change(id, is_up) end)

@@ -15,7 +15,6 @@
 -- they change any state. You need this module only before you keep a value in a table of your own.
 -- @module hearsay.nesting
 
-local expect = require "hearsay.internal.expect"
 local intake = require "hearsay.internal.intake"
 
 local nesting = {}
@@ -28,11 +27,7 @@ local check_memory, math_type = intake.check_memory, math.type
 --- handler, these errors become the reply.
 ---@param value any
 ---@param extra? integer additional levels to allow, if the value is itself a wrapper
----@param surplus nil
-function nesting.check(value, extra, surplus)
-  if surplus ~= nil then
-    expect.no_more("nesting.check", surplus)
-  end
+function nesting.check(value, extra)
   if not math_type(value) then
     intake.check_size(value, intake.check_depth(value, extra))
   end

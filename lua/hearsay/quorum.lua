@@ -32,14 +32,10 @@ local OPTIONS = {
 ---@param ids string[] may include this node
 ---@param body table
 ---@param options? hearsay.quorum.Options
----@param surplus nil
 ---@return table[]? # the bodies of the replies that count, in the order of their arrival
 ---@return any # the ids of their senders. On failure, this is the error `timeout`, which is
 ---  indefinite because some nodes may have acted
-function quorum.ask(ids, body, options, surplus)
-  if surplus ~= nil then
-    expect.no_more("quorum.ask", surplus)
-  end
+function quorum.ask(ids, body, options)
   if not expect.is_list(ids) or type(body) ~= "table" then
     error("quorum.ask: expected a list of ids and a body", 2)
   end

@@ -10,7 +10,6 @@
 -- plain test.
 -- @module hearsay.retry
 
-local expect = require "hearsay.internal.expect"
 local take_options = require "hearsay.take_options"
 
 local OPTIONS = {
@@ -43,20 +42,14 @@ Backoff.__hearsay_data = false
 --- The next pause. The n-th is min(cap, first * factor^(n-1)), less a random part, so that nodes
 -- that failed together do not retry together.
 -- @treturn number seconds
-function Backoff:next(surplus)
-  if surplus ~= nil then
-    expect.no_more("backoff:next", surplus)
-  end
+function Backoff:next()
   local pause, random = self.pause, self.random
   self.pause = math.min(self.cap, pause * self.factor)
   return random and pause * (1 - self.jitter * random()) or pause
 end
 
 --- Starts again from the first pause. Call it after a success.
-function Backoff:reset(surplus)
-  if surplus ~= nil then
-    expect.no_more("backoff:reset", surplus)
-  end
+function Backoff:reset()
   self.pause = math.min(self.first, self.cap)
 end
 
@@ -72,10 +65,7 @@ local retry = {}
 -- @tparam[opt] fun():number options.random returns a number from 0 to 1, such as node.random
 -- @treturn backoff with `:next()` and `:reset()`
 -- @raise on invalid options
-function retry.backoff(options, surplus)
-  if surplus ~= nil then
-    expect.no_more("retry.backoff", surplus)
-  end
+function retry.backoff(options)
   local self = setmetatable(take_options("retry.backoff", OPTIONS, options or {}), Backoff)
   if self.jitter and self.jitter > 0 and not self.random then
     error("retry.backoff: jitter needs the option random, such as node.random", 2)
@@ -105,10 +95,7 @@ end
 --   unless `attempts` is 1
 -- @return the results of `fn`; or nil, the last error and the number of calls
 -- @raise on invalid options
-function retry.call(fn, options, surplus)
-  if surplus ~= nil then
-    expect.no_more("retry.call", surplus)
-  end
+function retry.call(fn, options)
   options = take_options("retry.call", CALL_OPTIONS, options or {})
   local attempts = options.attempts or options.deadline and math.huge or 5
   if type(fn) ~= "function" then
@@ -155,10 +142,7 @@ end
 --- Whether to make a call now. Report its outcome with `success` or `failure`. An open breaker
 -- allows one trial call after each cooldown.
 -- @treturn boolean
-function Breaker:allow(surplus)
-  if surplus ~= nil then
-    expect.no_more("breaker:allow", surplus)
-  end
+function Breaker:allow()
   if not self.opened_at then
     return true
   elseif not self:is_cool() then
@@ -169,19 +153,13 @@ function Breaker:allow(surplus)
 end
 
 --- Reports that a call worked. The breaker closes.
-function Breaker:success(surplus)
-  if surplus ~= nil then
-    expect.no_more("breaker:success", surplus)
-  end
+function Breaker:success()
   self.failed, self.opened_at, self.is_trial = 0, nil, false
 end
 
 --- Reports that a call failed. The breaker opens at its limit, and again when a trial fails. A call
 -- from before it opened does not prolong the cooldown.
-function Breaker:failure(surplus)
-  if surplus ~= nil then
-    expect.no_more("breaker:failure", surplus)
-  end
+function Breaker:failure()
   self.failed = self.failed + 1
   if self.is_trial or not self.opened_at and self.failed >= self.failures then
     self.opened_at, self.is_trial = self.now(), false
@@ -191,10 +169,7 @@ end
 --- The state of the breaker.
 -- @treturn string "closed": it allows all calls; "open": none; "half-open": a trial is allowed or
 --   under way
-function Breaker:state(surplus)
-  if surplus ~= nil then
-    expect.no_more("breaker:state", surplus)
-  end
+function Breaker:state()
   if not self.opened_at then
     return "closed"
   end
@@ -208,8 +183,7 @@ end
 -- @tparam fun():number options.now a clock in seconds, such as node.now
 -- @treturn breaker
 -- @raise on invalid options
-function retry.breaker(options, ...)
-  expect.no_more("retry.breaker", ...)
+function retry.breaker(options)
   local self = setmetatable(take_options("retry.breaker", BREAKER_OPTIONS, options or {}), Breaker)
   self:success()
   return self

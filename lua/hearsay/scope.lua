@@ -16,12 +16,8 @@ local scope = {}
 
 --- Returns a guard to store in a `<close>` variable.
 ---@param fn function the function to call when the variable goes out of scope
----@param surplus nil
 ---@return table guard
-function scope.on_exit(fn, surplus)
-  if surplus ~= nil then
-    expect.no_more("scope.on_exit", surplus)
-  end
+function scope.on_exit(fn)
   if type(fn) ~= "function" then
     expect.that("scope.on_exit", false, "a function", fn)
   end

@@ -10,8 +10,6 @@
 -- seed gives the same run.
 -- @module hearsay.sorted
 
-local expect = require "hearsay.internal.expect"
-
 local sorted = {}
 
 --- Returns the keys in ascending order, strings in byte order. O(n log n).
@@ -19,10 +17,7 @@ local sorted = {}
 -- @tparam[opt] fun(a:any,b:any):boolean precedes whether a key comes before another
 -- @treturn table array
 -- @raise if two keys cannot be compared, such as a string and a number
-function sorted.keys(map, precedes, surplus)
-  if surplus ~= nil then
-    expect.no_more("sorted.keys", surplus)
-  end
+function sorted.keys(map, precedes)
   local keys = {}
   for key in pairs(map) do
     keys[#keys + 1] = key

@@ -440,10 +440,8 @@ end
 
 --- Starts the detector. Call once, in the script's main part. `detector.sent` counts its messages.
 ---@param options? hearsay.swim.start.options
----@param ... nil
 ---@return hearsay.swim.Detector
-function swim.start(options, ...)
-  expect.no_more("swim.start", ...)
+function swim.start(options)
   expect.main_part("swim.start")
   local taken = take_options("swim.start", OPTIONS, options or {})
   if taken.timeout >= taken.period then
@@ -483,12 +481,8 @@ end
 
 --- Returns the state of a node, as far as this node knows.
 ---@param id string
----@param surplus nil
 ---@return string # "alive", "suspect", "dead" or "left"
-function Detector:state(id, surplus)
-  if surplus ~= nil then
-    expect.no_more("detector:state", surplus)
-  end
+function Detector:state(id)
   if type(id) ~= "string" then
     expect.that("detector:state", false, "a node's id", id)
   end
@@ -498,10 +492,8 @@ end
 
 --- Returns the ids of the nodes that are in a given state, sorted.
 ---@param state string "alive", "suspect", "dead" or "left"
----@param ... nil
 ---@return string[]
-function Detector:all(state, ...)
-  expect.no_more("detector:all", ...)
+function Detector:all(state)
   expect.that("detector:all", RANK[state] ~= nil, '"alive", "suspect", "dead" or "left"', state)
   local ids = json.array()
   for _, id in ipairs(state == "alive" and cluster.ids or sorted.keys(self.known)) do
@@ -515,9 +507,7 @@ end
 
 --- Registers a function that is called when the state of a node has changed.
 ---@param fn fun(id: string, state: string) the listener, which must not wait. Its errors are logged
----@param ... nil
-function Detector:on_change(fn, ...)
-  expect.no_more("detector:on_change", ...)
+function Detector:on_change(fn)
   if type(fn) ~= "function" then
     error("detector:on_change: expected a function, got " .. type(fn), 2)
   end
@@ -527,11 +517,7 @@ end
 --- Sets the metadata of this node. The other nodes learn it within a few periods. It is not stored
 --- on disk, so set it at each start.
 ---@param metadata any a value of up to 256 bytes of JSON, or nil
----@param surplus nil
-function Detector:set_metadata(metadata, surplus)
-  if surplus ~= nil then
-    expect.no_more("detector:set_metadata", surplus)
-  end
+function Detector:set_metadata(metadata)
   expect.object(self, "set_metadata")
   local text = metadata ~= nil and json.encode(metadata, true) or nil
   if text and #text > MAX_METADATA then
@@ -547,12 +533,8 @@ end
 
 --- Returns the latest known metadata of a node, even if that node is dead or has left.
 ---@param id string
----@param surplus nil
 ---@return any # a copy of the metadata, or nil if none is known
-function Detector:metadata(id, surplus)
-  if surplus ~= nil then
-    expect.no_more("detector:metadata", surplus)
-  end
+function Detector:metadata(id)
   expect.that("detector:metadata", type(id) == "string", "a node's id", id)
   local text = news_of(self, id).metadata
   return text and (json.decode(text))
@@ -560,9 +542,7 @@ end
 
 --- Registers a function that is called when the metadata of a node has changed.
 ---@param fn fun(id: string, metadata: any) the listener, which must not wait. Its errors are logged
----@param ... nil
-function Detector:on_metadata(fn, ...)
-  expect.no_more("detector:on_metadata", ...)
+function Detector:on_metadata(fn)
   expect.object(self, "on_metadata")
   if type(fn) ~= "function" then
     error("detector:on_metadata: expected a function, got " .. type(fn), 2)
@@ -574,11 +554,9 @@ end
 --- other nodes have confirmed that it is leaving. It then notifies each live node directly, after
 --- which the process can exit.
 ---@param timeout? number (default 5) seconds to wait for the confirmations
----@param ... nil
 ---@return true? ok true if at least one node confirmed, or if all others are dead or have left
 ---@return any err a `timeout` error. The node has still left, and says so to nodes that ping it
-function Detector:leave(timeout, ...)
-  expect.no_more("detector:leave", ...)
+function Detector:leave(timeout)
   if type(timeout or 0) ~= "number" or not node.id then
     error("detector:leave: expected seconds or nothing, and a call after init", 2)
   elseif not has_left then

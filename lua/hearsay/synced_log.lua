@@ -53,10 +53,8 @@ Logs.__index = Logs
 ---   in the file NAME.log, by default synced.log, and otherwise in memory. `file` names a file that
 ---   is used in any case. With `keep`, a commit drops all but the last `keep` committed entries of
 ---   its key
----@param ... nil
 ---@return hearsay.synced_log.Logs
-function synced_log.new(options, ...)
-  expect.no_more("synced_log.new", ...)
+function synced_log.new(options)
   local given = take_options("synced_log.new", OPTIONS, options or {})
   local file = given.file or node.has_disk and given.name .. ".log"
   local self = setmetatable({ logs = file and UNOPENED or log.new(), keep = given.keep,
@@ -87,12 +85,8 @@ end
 --- fails.
 ---@param key string
 ---@param value any any JSON value
----@param surplus nil
 ---@return integer # the offset of the new entry; offsets start at 0
-function Logs:append(key, value, surplus)
-  if surplus ~= nil then
-    expect.no_more("logs:append", surplus)
-  end
+function Logs:append(key, value)
   if type(key) ~= "string" then
     refuse(self, "append", "a string as the key", key)
   elseif value == nil then
@@ -128,11 +122,7 @@ end
 --- disk fails.
 ---@param key string
 ---@param offset integer from 0
----@param surplus nil
-function Logs:commit(key, offset, surplus)
-  if surplus ~= nil then
-    expect.no_more("logs:commit", surplus)
-  end
+function Logs:commit(key, offset)
   if type(key) ~= "string" then
     refuse(self, "commit", "a string as the key", key)
   elseif (math.tointeger(tonumber(offset)) or -1) < 0 then
@@ -147,12 +137,8 @@ end
 
 --- Returns the committed offset of a key, ignoring commits that are not yet on disk.
 ---@param key string
----@param surplus nil
 ---@return integer? # nil if there is none
-function Logs:committed(key, surplus)
-  if surplus ~= nil then
-    expect.no_more("logs:committed", surplus)
-  end
+function Logs:committed(key)
   if type(key) ~= "string" then
     refuse(self, "committed", "a string as the key", key)
   end
@@ -168,15 +154,11 @@ end
 ---@param max? integer the max number of entries
 ---@param below? integer only entries with lower offsets than this
 ---@param max_bytes? integer the max bytes of JSON; a larger first entry is still returned
----@param surplus nil
 ---@return table # array: {{offset, value}, ..}
 ---@return integer # the number of entries returned
 ---@return integer # the offset to read from next
 ---@return integer # the bytes of the entries as JSON
-function Logs:read(key, from, max, below, max_bytes, surplus)
-  if surplus ~= nil then
-    expect.no_more("logs:read", surplus)
-  end
+function Logs:read(key, from, max, below, max_bytes)
   if type(key) ~= "string" then
     refuse(self, "read", "a string as the key", key)
   end

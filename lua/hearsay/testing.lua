@@ -59,8 +59,7 @@ local testing = { Nodes = Nodes }
 --- The ids of n nodes: n0, n1, ..
 -- @tparam integer n
 -- @treturn {string,...}
-function testing.ids(n, ...)
-  expect.no_more("testing.ids", ...)
+function testing.ids(n)
   local ids = {}
   for i = 1, n do
     ids[i] = "n" .. i - 1
@@ -215,8 +214,7 @@ end
 -- @treturn[1] table the simulator's own cluster, which is internal. Specs use `testing.start`
 -- @treturn[2] nil
 -- @treturn[2] string why the script does not load
-function testing.load(script, options, ...)
-  expect.no_more("testing.load", ...)
+function testing.load(script, options)
   check_options("testing.load", options)
   local path = script
   if not script:find("^[^\n]+%.lua$") then
@@ -298,8 +296,7 @@ end
 --   test that expects such errors
 -- @treturn nodes `ids`, and the methods below. `services` has the `state` of each declared service,
 --   and the messages that it has `received`, under the service's name
-function testing.start(script, options, ...)
-  expect.no_more("testing.start", ...)
+function testing.start(script, options)
   options = options or {}
   check_options("testing.start", options)
   local args = words_of(options.args)
@@ -363,15 +360,13 @@ end
 
 --- Seconds since the start.
 -- @treturn number
-function Nodes:now(...)
-  expect.no_more("nodes:now", ...)
+function Nodes:now()
   return (self.world:now_us() - self.start_us) / 1e6
 end
 
 --- Lets time pass.
 -- @tparam number seconds
-function Nodes:run(seconds, ...)
-  expect.no_more("nodes:run", ...)
+function Nodes:run(seconds)
   expect.that("nodes:run", tonumber(seconds), "the seconds to run", seconds)
   assert(self.world:run(seconds))
   check(self)
@@ -384,8 +379,7 @@ end
 -- @treturn[1] table the reply's body
 -- @treturn[2] nil
 -- @treturn[2] err
-function Nodes:ask(id, body, timeout, ...)
-  expect.no_more("nodes:ask", ...)
+function Nodes:ask(id, body, timeout)
   if type(body) ~= "table" then
     error("nodes:ask: expected a node's id, and then a body such as { type = \"read\" }", 2)
   end
@@ -413,8 +407,7 @@ end
 -- @tparam {string,...} ids
 -- @tparam fun(id:string):table body_for returns the body for a node
 -- @treturn table id to reply, for the nodes that replied at once
-function Nodes:ask_now(ids, body_for, ...)
-  expect.no_more("nodes:ask_now", ...)
+function Nodes:ask_now(ids, body_for)
   local replies = {}
   for _, id in ipairs(ids_of("nodes:ask_now", ids)) do
     local client = self.askers[id] or self.cluster:client()
@@ -430,8 +423,7 @@ end
 --- Sends a node a message, and ignores any reply.
 -- @tparam string id
 -- @tparam table body
-function Nodes:tell(id, body, ...)
-  expect.no_more("nodes:tell", ...)
+function Nodes:tell(id, body)
   check_ids(self, "nodes:tell", { id or false })
   if not self.stranger then
     self.stranger = "c-stranger"
@@ -443,8 +435,7 @@ end
 --- Cuts the network between two sides, in both directions.
 -- @tparam string|{string,...} left a node's id, or several
 -- @tparam string|{string,...} right the same
-function Nodes:cut(left, right, ...)
-  expect.no_more("nodes:cut", ...)
+function Nodes:cut(left, right)
   self:cut_one_way(left, right)
   self:cut_one_way(right, left)
 end
@@ -452,8 +443,7 @@ end
 --- Cuts the network in one direction.
 -- @tparam string|{string,...} senders a node's id, or several
 -- @tparam string|{string,...} receivers the same: they no longer get messages from the senders
-function Nodes:cut_one_way(senders, receivers, ...)
-  expect.no_more("nodes:cut_one_way", ...)
+function Nodes:cut_one_way(senders, receivers)
   senders, receivers = ids_of("nodes:cut", senders), ids_of("nodes:cut", receivers)
   if senders[1] and receivers[1] then
     check_ids(self, "nodes:cut", senders)
@@ -484,14 +474,11 @@ function Nodes:isolate(...)
 end
 
 --- Ends all cuts. Held messages stay held.
-function Nodes:heal(...)
-  expect.that("nodes:heal", not ..., "no argument", (...),
-    "It ends all cuts, so repeat those that you want to keep")
+function Nodes:heal()
   self.world:heal()
 end
 
-local function catch(self, where, which, src, dest, message_type, ...)
-  expect.no_more(where, ...)
+local function catch(self, where, which, src, dest, message_type)
   check_ids(self, where, { src or false, dest or false })
   local number = self.world:hold(src, dest, which, message_type)
   self.holds[number] = ("%s from %s to %s"):format(message_type or "message", src, dest)
@@ -508,8 +495,8 @@ end
 --   instead
 -- @treturn integer a hold; release it to check that a message was lost. In any case, the test fails
 --   at its end if no node has sent that type and `dest` has no handler for it
-function Nodes:drop(src, dest, message_type, ...)
-  return catch(self, "nodes:drop", "drop", src, dest, message_type, ...)
+function Nodes:drop(src, dest, message_type)
+  return catch(self, "nodes:drop", "drop", src, dest, message_type)
 end
 
 --- Holds the next message on a link back until `release`. Later ones overtake it.
@@ -517,8 +504,8 @@ end
 -- @tparam string dest
 -- @tparam[opt] string message_type as for `drop`
 -- @treturn integer the hold
-function Nodes:hold(src, dest, message_type, ...)
-  return catch(self, "nodes:hold", "first", src, dest, message_type, ...)
+function Nodes:hold(src, dest, message_type)
+  return catch(self, "nodes:hold", "first", src, dest, message_type)
 end
 
 --- Holds all messages on a link back until `release`. They keep their order.
@@ -526,8 +513,8 @@ end
 -- @tparam string dest
 -- @tparam[opt] string message_type as for `drop`
 -- @treturn integer the hold
-function Nodes:hold_all(src, dest, message_type, ...)
-  return catch(self, "nodes:hold_all", "all", src, dest, message_type, ...)
+function Nodes:hold_all(src, dest, message_type)
+  return catch(self, "nodes:hold_all", "all", src, dest, message_type)
 end
 
 --- Lets the next message on a link pass, and holds a copy of it back until `release`.
@@ -535,8 +522,8 @@ end
 -- @tparam string dest
 -- @tparam[opt] string message_type as for `drop`
 -- @treturn integer the hold
-function Nodes:hold_copy(src, dest, message_type, ...)
-  local hold = catch(self, "nodes:hold_copy", "copy", src, dest, message_type, ...)
+function Nodes:hold_copy(src, dest, message_type)
+  local hold = catch(self, "nodes:hold_copy", "copy", src, dest, message_type)
   self.is_excused["second reply"] = true -- the copy may be that of a forwarded request
   return hold
 end
@@ -544,8 +531,7 @@ end
 --- Ends a hold, and delivers its messages at once.
 -- @tparam integer hold
 -- @raise if it has caught no message, since the test then misses the case that it was written for
-function Nodes:release(hold, ...)
-  expect.no_more("nodes:release", ...)
+function Nodes:release(hold)
   local wanted = self.holds[hold] or error("this is no hold, or it was released before", 2)
   self.holds[hold] = nil
   if not self.world:release(hold) then
@@ -620,8 +606,7 @@ end
 --   bound. An error or a failed assertion in it ends the wait
 -- @treturn number seconds until it held
 -- @raise when it does not hold within the bound
-function Nodes:eventually(bound, holds, ...)
-  expect.no_more("nodes:eventually", ...)
+function Nodes:eventually(bound, holds)
   if type(holds) ~= "function" and type(holds) ~= "table" then
     error("nodes:eventually takes the seconds to wait, and then a function", 2)
   end
@@ -651,8 +636,7 @@ end
 --- The names of the files on a node's disk, sorted.
 -- @tparam string id
 -- @treturn table array
-function Nodes:files(id, ...)
-  expect.no_more("nodes:files", ...)
+function Nodes:files(id)
   local names = self.world:files(node_id(self, "nodes:files", id))
   table.sort(names)
   return names
@@ -663,8 +647,7 @@ end
 -- @tparam string name as `files` lists it
 -- @tparam[opt] string|boolean bytes the new bytes, or false to remove the file
 -- @treturn ?string the bytes before the change; nil when there is no such file
-function Nodes:file(id, name, bytes, ...)
-  expect.no_more("nodes:file", ...)
+function Nodes:file(id, name, bytes)
   return self.world:file(node_id(self, "nodes:file", id), name, bytes)
 end
 
@@ -679,8 +662,7 @@ end
 --- Messages sent and received since the last call, without those of clients.
 -- @treturn {table,...} {time (seconds since the start), event ("send" or "recv"), src, dest, body},
 --   in order
-function Nodes:journal(...)
-  expect.that("nodes:journal", not ..., "no argument, since it lists all messages", ...)
+function Nodes:journal()
   self:collect_journal()
   local list, text = {}, table.concat(self.unread)
   self.unread = {}
@@ -700,8 +682,7 @@ end
 
 --- Messages that nodes sent each other since the last call of this function or of journal.
 -- @treturn {table,...} see journal
-function Nodes:sent(...)
-  expect.that("nodes:sent", not ..., "no argument, since it lists all messages", ...)
+function Nodes:sent()
   local list = {}
   for _, entry in ipairs(self:journal()) do
     if entry.event == "send" then
@@ -714,16 +695,14 @@ end
 --- The diagnostics of a node: its log, prints and errors.
 -- @tparam string id
 -- @treturn string
-function Nodes:log(id, ...)
-  expect.no_more("nodes:log", ...)
+function Nodes:log(id)
   return self.world:log(node_id(self, "nodes:log", id))
 end
 
 --- What a node waits for, holds and has counted, as `./node` says it at SIGUSR1, and its variables.
 -- @tparam string id
 -- @treturn string lines for a person
-function Nodes:describe(id, ...)
-  expect.no_more("nodes:describe", ...)
+function Nodes:describe(id)
   return self.world:describe(node_id(self, "nodes:describe", id)) or id .. " does not run\n"
 end
 

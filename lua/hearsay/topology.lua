@@ -76,16 +76,14 @@ end
 --- Each node is linked to the one before and the one after it.
 -- @tparam {string,...} ids node ids
 -- @treturn table id to list of neighbour ids
-function topology.line(ids, ...)
-  expect.no_more("topology.line", ...)
+function topology.line(ids)
   return topology.tree(ids, 1)
 end
 
 --- A line whose ends are linked.
 -- @tparam {string,...} ids node ids
 -- @treturn table id to list of neighbour ids
-function topology.ring(ids, ...)
-  expect.no_more("topology.ring", ...)
+function topology.ring(ids)
   return build(ids, function(link)
     for i = 1, #ids do
       link(i, i % #ids + 1)
@@ -96,8 +94,7 @@ end
 --- A square, like Maelstrom's: ceil(sqrt(n)) nodes a row, and the rows are filled in order.
 -- @tparam {string,...} ids node ids
 -- @treturn table id to list of neighbour ids
-function topology.grid(ids, ...)
-  expect.no_more("topology.grid", ...)
+function topology.grid(ids)
   local side = math.ceil(math.sqrt(#ids))
   return build(ids, function(link)
     for i = 2, #ids do
@@ -115,8 +112,7 @@ end
 -- @tparam {string,...} ids node ids
 -- @tparam[opt=2] integer k max children of a node
 -- @treturn table id to list of neighbour ids
-function topology.tree(ids, k, ...)
-  expect.no_more("topology.tree", ...)
+function topology.tree(ids, k)
   k = check_integer("tree", "the number of children", k or 2, 1)
   return build(ids, function(link)
     for i = 2, #ids do
@@ -130,8 +126,7 @@ end
 -- @tparam[opt] string hub its id; default: the first
 -- @treturn table id to list of neighbour ids
 -- @raise if the hub is not one of the ids
-function topology.star(ids, hub, ...)
-  expect.no_more("topology.star", ...)
+function topology.star(ids, hub)
   local center = hub == nil and 1
   for i, id in ipairs(ids) do
     if id == hub then
@@ -151,8 +146,7 @@ end
 --- All nodes are linked to all others.
 -- @tparam {string,...} ids node ids
 -- @treturn table id to list of neighbour ids
-function topology.total(ids, ...)
-  expect.no_more("topology.total", ...)
+function topology.total(ids)
   return build(ids, function(link)
     for i = 1, #ids do
       for j = 1, i do
@@ -168,8 +162,7 @@ end
 -- always leads to a node that exists.
 -- @tparam {string,...} ids node ids
 -- @treturn table id to list of neighbour ids
-function topology.hypercube(ids, ...)
-  expect.no_more("topology.hypercube", ...)
+function topology.hypercube(ids)
   return build(ids, function(link)
     for i = 1, #ids - 1 do
       for bit = 0, 62 do
@@ -192,8 +185,7 @@ end
 -- @tparam fun():number random returns a float in [0, 1); the same numbers give the same graph
 -- @treturn table id to list of neighbour ids
 -- @raise if there is no such graph
-function topology.random_regular(ids, degree, random, ...)
-  expect.no_more("topology.random_regular", ...)
+function topology.random_regular(ids, degree, random)
   local n = #ids
   degree = check_integer("random_regular", "the degree", degree, math.max(0, math.min(2, n - 1)))
   if type(random) ~= "function" and not (getmetatable(random) or {}).__call then
@@ -251,7 +243,6 @@ function topology.build(name, ids, ...)
   if not builder then
     local family, parameters, hint = require("hearsay.topology.names").read(tostring(name))
     if parameters then
-      expect.no_more("topology.build", select(2, ...))
       return of_family(family, parameters, ids, check_integer("build", "the seed", ... or 1, 0))
     elseif family then
       error(("topology.build: %s: %s"):format(name, hint), 2)
@@ -271,10 +262,7 @@ end
 -- @tparam table message the message, its body, or the topology in it
 -- @tparam string id a node id
 -- @treturn {string,...} neighbour ids; empty if the message names none
-function topology.neighbours(message, id, surplus)
-  if surplus ~= nil then
-    expect.no_more("topology.neighbours", surplus)
-  end
+function topology.neighbours(message, id)
   return given_neighbours(message, id)
 end
 
@@ -282,10 +270,7 @@ end
 -- @tparam table message
 -- @tparam string id
 -- @treturn {string,...}
-function topology.neighbors(message, id, surplus)
-  if surplus ~= nil then
-    expect.no_more("topology.neighbors", surplus)
-  end
+function topology.neighbors(message, id)
   return given_neighbours(message, id)
 end
 
@@ -294,8 +279,7 @@ end
 -- @tparam string from a node id
 -- @treturn table id to hops, without the nodes that cannot be reached
 -- @raise if the graph has no such node
-function topology.path_lengths(graph, from, ...)
-  expect.no_more("topology.path_lengths", ...)
+function topology.path_lengths(graph, from)
   if not graph[from] then
     error("topology.path_lengths: no such node: " .. tostring(from), 2)
   end
@@ -315,8 +299,7 @@ end
 --- The max hops between two nodes, which a flooded value needs at worst. O(nodes x edges).
 -- @tparam table graph a topology
 -- @treturn number hops; math.huge if a node cannot reach another
-function topology.diameter(graph, ...)
-  expect.no_more("topology.diameter", ...)
+function topology.diameter(graph)
   local longest = 0
   for from in pairs(graph) do
     local hops = topology.path_lengths(graph, from)
@@ -330,8 +313,7 @@ end
 --- The max number of neighbours that a node has.
 -- @tparam table graph a topology
 -- @treturn integer
-function topology.degree(graph, ...)
-  expect.no_more("topology.degree", ...)
+function topology.degree(graph)
   local degree = 0
   for _, neighbours in pairs(graph) do
     expect.that("topology.degree", expect.is_list(neighbours), "lists of ids", neighbours)
@@ -343,8 +325,7 @@ end
 --- The number of edges.
 -- @tparam table graph a symmetric topology
 -- @treturn integer
-function topology.edges(graph, ...)
-  expect.no_more("topology.edges", ...)
+function topology.edges(graph)
   local ends = 0
   for _, neighbours in pairs(graph) do
     expect.that("topology.edges", expect.is_list(neighbours), "lists of ids", neighbours)

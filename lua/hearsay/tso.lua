@@ -12,7 +12,6 @@
 
 local brief = require "hearsay.brief"
 local errors = require "hearsay.errors"
-local expect = require "hearsay.internal.expect"
 local node = require "hearsay"
 
 require("hearsay.internal.cluster").note_use_of_services()
@@ -27,10 +26,7 @@ local tso = {}
 -- @treturn[1] integer
 -- @treturn[2] nil
 -- @treturn[2] err
-function tso.next(timeout, surplus)
-  if surplus ~= nil then
-    expect.no_more("tso.next", surplus)
-  end
+function tso.next(timeout)
   local reply, err = node.rpc("lin-tso", { type = "ts" }, timeout)
   if not reply then
     return nil, err

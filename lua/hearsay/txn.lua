@@ -37,10 +37,7 @@ end
 -- @tparam {operation,...} operations as in a request
 -- @tparam[opt] {string,...} kinds the operations that are allowed; default: all three
 -- @raise error malformed_request
-function txn.check(operations, kinds, surplus)
-  if surplus ~= nil then
-    expect.no_more("txn.check", surplus)
-  end
+function txn.check(operations, kinds)
   expect.that("txn.check", kinds == nil or expect.is_list(kinds), "a list of kinds", kinds)
   local forms, is_allowed = {}, {}
   for i, kind in ipairs(kinds or { "r", "w", "append" }) do
@@ -86,10 +83,7 @@ end
 -- @treturn {{key, value},...} the writes, each key once, in the order of their first writes
 -- @raise error malformed_request for an operation of another form; precondition_failed for an
 --   append to a value that is not a list
-function txn.run(operations, get, kinds, surplus)
-  if surplus ~= nil then
-    expect.no_more("txn.run", surplus)
-  end
+function txn.run(operations, get, kinds)
   expect.that("txn.run", get == nil or type(get) == "function" or getmetatable(get)
     and getmetatable(get).__call, "a function from a key to its value", get)
   txn.check(operations, kinds)

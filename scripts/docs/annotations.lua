@@ -6,9 +6,8 @@
 --     ---@class NAME           with its fields, the options of each function that has such a
 --     ---@field name? TYPE     parameter; it must stand before the function
 --
--- Other annotations are only for the language server. So is a parameter of the type nil without a
--- text, which only catches surplus arguments. So is `... any` without a text: such a function sorts
--- its arguments out itself, and names them with the tags of LDoc.
+-- Other annotations are only for the language server. So is `... any` without a text: such a
+-- function sorts its arguments out itself, and names them with the tags of LDoc.
 -- @module docs.annotations
 
 local annotations = {}
@@ -60,7 +59,7 @@ function annotations.read(item, tag, text, classes)
     classes[annotations.NATIVE .. text:match("^[%w_.]*")] = item.declared
   elseif tag == "field" and item.declared then
     table.insert(item.declared, named(text))
-  elseif tag == "param" and not text:find("^%S+ nil$") and text ~= "... any" then
+  elseif tag == "param" and text ~= "... any" then
     local param = named(text)
     if classes[param.type] then
       param.type, param.fields = "table", classes[param.type]

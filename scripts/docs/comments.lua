@@ -173,6 +173,7 @@ local function name_lua(item, code)
   local owner, mark, name, args = code:match("^function ([%a_][%w_]*)([.:])([%w_]+)(%b())")
   if owner then
     item.kind, item.name, item.args = "function", name, split(args:sub(2, -2))
+    item.declared_as = owner .. mark .. name
     item.class = (mark == ":" or owner:find("^%u")) and owner or nil
     return item
   end
@@ -265,9 +266,9 @@ end
 -- @tparam string path ends with .lua or .c
 -- @treturn table `path`, `module` and `text` of the first comment, and `items`, a list in the order
 --   of the file: `kind` (function, field, table, or fields: of the module), `name`, `class` (of a
---   method), `text`, `args` (the names in the code, for Lua functions), `params` ({name, type,
---   text, is_optional, default, fields}), `returns` ({way, type, text}), `raise`, `fields` ({name,
---   type, text}), `line`
+--   method), `text`, `declared_as` and `args` (the names in the code, for Lua functions), `params`
+--   ({name, type, text, is_optional, default, fields}), `returns` ({way, type, text}), `raise`,
+--   `fields` ({name, type, text}), `line`
 -- @raise on a tag that is not known, with the place
 function comments.read(path)
   local source = assert(io.open(path))

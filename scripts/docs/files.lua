@@ -1,12 +1,13 @@
 --- The reference and the editor's types, made from the doc comments: `make docs` writes
--- lua/docs/api.md, lua/docs/api and lua/types. tests/project/docs/reference_spec.lua checks that
--- they are up to date.
+-- lua/docs/api.md, lua/docs/api, lua/types and core/sim/bind/signatures.c.
+-- tests/project/docs/reference_spec.lua checks that they are up to date.
 -- @module docs.files
 
 local comments = require "docs.comments"
 local definitions = require "docs.definitions"
 local lists = require "sim.base.lists"
 local page = require "docs.page"
+local signatures = require "docs.signatures"
 local types = require "docs.types"
 
 local files = {}
@@ -114,6 +115,7 @@ local function read_module(name)
     module.text = module.text or file.text
     for _, item in ipairs(file.items) do
       if not public or item.kind == "table" or public[item.name] then
+        item.path = path
         table.insert(module.items, item)
       end
     end
@@ -145,12 +147,15 @@ function files.modules()
   return groups, all
 end
 
+-- Whether an item is meant for users.
+local function is_public(module, item)
+  return module.name ~= "hearsay.world" or WORLD_METHODS[item.name]
+end
+
 -- The page of hearsay.gossip describes `spread:add` for all policies.
 local function is_shown(module, item)
-  if module.name == "hearsay.world" then
-    return WORLD_METHODS[item.name]
-  end
-  return not (module.name:find("^hearsay%.gossip%.") and item.name == "add" and #item.params == 1)
+  return is_public(module, item)
+    and not (module.name:find("^hearsay%.gossip%.") and item.name == "add" and #item.params == 1)
 end
 
 -- Returns the groups with only the modules and the items that the reference shows.
@@ -192,6 +197,7 @@ function files.texts()
       text = definitions.render(module, index),
     }
   end
+  texts[#texts + 1] = signatures.file(all, is_public)
   for _, made in ipairs(require("docs.manual").texts()) do
     texts[#texts + 1] = made
   end

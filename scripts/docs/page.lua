@@ -14,6 +14,11 @@ local function subject(module, class)
   return module.name == "hearsay" and "node" or module.name:match("[^.]+$")
 end
 
+--- Returns the name under which the reference shows a function or a method, such as "lamport:tick".
+function page.name_of(module, item)
+  return subject(module, item.class) .. (item.class and ":" or ".") .. item.name
+end
+
 -- "(key[, default])"
 local function arguments(item)
   local text, open = "", 0
@@ -93,8 +98,8 @@ local function write_item(module, item, out)
     end
   else
     local is_called = item.kind == "function" or item.params[1]
-    out[#out + 1] = ("## %s%s%s%s\n\n%s\n"):format(subject(module, item.class),
-      item.class and ":" or ".", item.name, is_called and arguments(item) or "", item.text)
+    out[#out + 1] = ("## %s%s\n\n%s\n"):format(page.name_of(module, item),
+      is_called and arguments(item) or "", item.text)
     write_params(item.params, out, "")
     write_returns(item, out)
     if item.raise then
@@ -125,6 +130,9 @@ follows.
 The examples assume `local node = require "hearsay"`, and each other module under the last part of
 its name. Times are in seconds, and arguments in brackets are optional. A wrong argument raises an
 error. A failure of the network or the disk returns `nil` and an error.
+
+The simulator also raises an error for an argument too many, which a real node ignores.
+A number after another argument passes, since it is usually a second result, as of `gsub`.
 
 An editor with the [Lua language server](https://luals.github.io) shows this reference while you
 type, in a clone and in any folder where `hearsay new` has run.

@@ -1,5 +1,8 @@
 #include "sim/bind/modules.h"
 
+#include "node/node_data.h"
+#include "sim/bind/surplus.h"
+
 static const luaL_Reg modules[] = {{"hearsay.editor", bind_editor},
                                    {"hearsay.edn", bind_edn},
                                    {"hearsay.folders", bind_folders},
@@ -15,7 +18,10 @@ static const luaL_Reg modules[] = {{"hearsay.editor", bind_editor},
 void bind_all_modules(lua_State *L)
 {
   bind_modules(L);
-  if (state_data(L)->owner != nullptr)
+  const struct node *node = state_data(L)->owner;
+  if (node == nullptr || node_is_checked(node))
+    surplus_open(L);
+  if (node != nullptr)
     return;
   luaL_getsubtable(L, LUA_REGISTRYINDEX, LUA_PRELOAD_TABLE);
   luaL_setfuncs(L, modules, 0);

@@ -17,7 +17,8 @@ int bind_tracer(lua_State *L); /* hearsay.tracer: the fields of a journal that c
 int bind_world(lua_State *L);  /* hearsay.world: the simulated cluster */
 
 /* Registers the modules that scripts use with `require`, by calling bind_modules. If the Lua state
- * does not belong to a node, it also registers the simulator's modules. May raise a Lua error. */
+ * does not belong to a node, it also registers the simulator's modules. Except in a real node, it
+ * turns on the check of surplus.h. May raise a Lua error. */
 void bind_all_modules(lua_State *L);
 
 #endif

@@ -12,7 +12,6 @@
  * @treturn integer the messages that the cuts of this link have lost so far */
 static int cut(lua_State *L)
 {
-  bind_no_more(L, "world:cut", 3);
   struct box *b = world_check(L);
   struct endpoint *receiver = world_check_endpoint(L, b, 2),
                   *sender = world_check_endpoint(L, b, 3);
@@ -36,7 +35,6 @@ static int check_id(lua_State *L)
  * @treturn integer as for `cut` */
 static int mend(lua_State *L)
 {
-  bind_no_more(L, "world:mend", 3);
   struct box *b = world_check(L);
   const struct endpoint *receiver = world_check_endpoint(L, b, 2),
                         *sender = world_check_endpoint(L, b, 3);
@@ -48,7 +46,6 @@ static int mend(lua_State *L)
 /*** Ends all cuts. */
 static int heal(lua_State *L)
 {
-  bind_no_more(L, "world:heal", 1);
   network_heal(&world_check(L)->world->network);
   return 0;
 }
@@ -61,7 +58,6 @@ static int heal(lua_State *L)
  * @raise if the node does not run */
 static int kill_node(lua_State *L)
 {
-  bind_no_more(L, "world:kill", 4);
   struct member *m = world_check_node(L);
   luaL_argcheck(L, m->is_running, 2, "expected a node that runs");
   m->loses_power = lua_toboolean(L, 3);
@@ -75,7 +71,6 @@ static int kill_node(lua_State *L)
  * @raise if the node runs */
 static int power_off(lua_State *L)
 {
-  bind_no_more(L, "world:power_off", 2);
   struct member *m = world_check_node(L);
   luaL_argcheck(L, !m->is_running, 2, "expected a node that is down");
   world_power_off(m);
@@ -97,7 +92,6 @@ static int lost_writes(lua_State *L)
  * @treturn boolean */
 static int is_running(lua_State *L)
 {
-  bind_no_more(L, "world:is_running", 2);
   lua_pushboolean(L, world_check_node(L)->is_running);
   return 1;
 }
@@ -128,7 +122,6 @@ static struct disk *check_disk(lua_State *L)
  * @treturn ?string the bytes before the change; nil if there is no such file */
 static int file(lua_State *L)
 {
-  bind_no_more(L, "world:file", 4);
   struct disk *d = check_disk(L);
   struct slice name = bind_check_slice(L, 3);
   struct slice content = disk_content(d, name);
@@ -151,7 +144,6 @@ static int file(lua_State *L)
  * @treturn table array of strings */
 static int files(lua_State *L)
 {
-  bind_no_more(L, "world:files", 2);
   const struct disk_file *f = check_disk(L)->files;
   lua_newtable(L); // names
   for (lua_Integer count = 0; f != nullptr; f = f->next)
@@ -173,7 +165,6 @@ static int set_paused(lua_State *L, int is_paused)
  * @tparam string id */
 static int pause_node(lua_State *L)
 {
-  bind_no_more(L, "world:pause", 2);
   return set_paused(L, 1);
 }
 
@@ -181,7 +172,6 @@ static int pause_node(lua_State *L)
  * @tparam string id */
 static int resume_node(lua_State *L)
 {
-  bind_no_more(L, "world:resume", 2);
   return set_paused(L, 0);
 }
 
@@ -189,7 +179,6 @@ static int resume_node(lua_State *L)
  * @tparam string id */
 static int redeliver(lua_State *L)
 {
-  bind_no_more(L, "world:redeliver", 2);
   network_redeliver(world_check_node(L)->endpoint);
   return 0;
 }
@@ -199,7 +188,6 @@ static int redeliver(lua_State *L)
  * @tparam number offset seconds, positive or negative */
 static int skew(lua_State *L)
 {
-  bind_no_more(L, "world:skew", 3);
   struct member *m = world_check_node(L);
   lua_Number offset = luaL_checknumber(L, 3);
   luaL_argcheck(L, offset >= -1e9 && offset <= 1e9, 3, "expected seconds, from -1e9 to 1e9");
@@ -214,7 +202,6 @@ static int skew(lua_State *L)
  * @tparam number rate from 0.1 to 10; 1 ends the fault */
 static int drift(lua_State *L)
 {
-  bind_no_more(L, "world:drift", 3);
   struct member *m = world_check_node(L);
   const lua_Number rate = luaL_checknumber(L, 3);
   luaL_argcheck(L, rate >= 0.1 && rate <= 10, 3, "expected a rate from 0.1 to 10");

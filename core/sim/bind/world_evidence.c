@@ -102,7 +102,6 @@ static int drops(lua_State *L)
  * @treturn string */
 static int log_of(lua_State *L)
 {
-  bind_no_more(L, "world:log", 3);
   const struct bytes *log = &world_check_node(L)->log;
   const size_t head = world_check_node(L)->log_head;
   lua_Integer skipped = luaL_optinteger(L, 3, 0);

@@ -34,7 +34,6 @@ static void set_number(lua_State *L, const char *field, lua_Integer value)
 static int hold(lua_State *L)
 {
   static const char *const names[] = {"all", "first", "copy", "drop", nullptr};
-  bind_no_more(L, "world:hold", 5);
   struct box *b = world_check(L);
   struct endpoint *src = world_check_endpoint(L, b, 2), *dest = world_check_endpoint(L, b, 3);
   const enum hold_kind kind = (enum hold_kind)luaL_checkoption(L, 4, nullptr, names);
@@ -95,7 +94,6 @@ static int label(lua_State *L)
  * @treturn integer how many messages it has caught */
 static int release(lua_State *L)
 {
-  bind_no_more(L, "world:release", 2);
   struct holds *h = &world_check(L)->world->holds;
   const uint64_t number = (uint64_t)luaL_checkinteger(L, 2);
   uint64_t id;
@@ -187,7 +185,6 @@ static int tapped(lua_State *L)
  * @tparam[opt] number seconds the duration of a sync; the default comes from the world's options */
 static int sync_time(lua_State *L)
 {
-  bind_no_more(L, "world:sync_time", 3);
   const struct world *w = world_check(L)->world;
   struct member *m = world_check_node(L);
   struct disk *d = member_disk(m);

@@ -49,10 +49,8 @@ local hybrid = {}
 
 --- Makes a clock. Raises on invalid options.
 ---@param options hearsay.clock.hybrid.new.options
----@param ... nil
 ---@return hearsay.clock.hybrid.Hybrid
-function hybrid.new(options, ...)
-  expect.no_more("hybrid.new", ...)
+function hybrid.new(options)
   local self = setmetatable(take_options("hybrid.new", OPTIONS, options), Hybrid)
   self.time, self.counter = 0, 0
   return self
@@ -77,12 +75,8 @@ end
 
 --- Returns a stamp for an event of this node, such as sending a message.
 ---@param id? string defaults to a name that is unique to this clock and this start of the node
----@param surplus nil
 ---@return table # the array [microseconds, counter, id]
-function Hybrid:stamp(id, surplus)
-  if surplus ~= nil then
-    expect.no_more("hybrid:stamp", surplus)
-  end
+function Hybrid:stamp(id)
   if id == nil and replica.is_in_node() then
     id = names.reserved(self)
   end
@@ -95,14 +89,10 @@ end
 
 --- Advances the clock past a received stamp, so that all later stamps of this clock are greater.
 ---@param stamp any
----@param surplus nil
 ---@return boolean? # true; nil on an error, which leaves the clock unchanged
 ---@return hearsay.errors.err? # malformed_request, or abort if the stamp is more than `max_drift`
 ---  ahead
-function Hybrid:receive(stamp, surplus)
-  if surplus ~= nil then
-    expect.no_more("hybrid:receive", surplus)
-  end
+function Hybrid:receive(stamp)
   local ok, err = hybrid.check(stamp)
   if not ok then
     expect.object(self, "receive")
@@ -119,13 +109,9 @@ end
 
 --- Checks that a value is a well-formed stamp.
 ---@param stamp any
----@param surplus nil
 ---@return table? # the stamp
 ---@return hearsay.errors.err? # malformed_request
-function hybrid.check(stamp, surplus)
-  if surplus ~= nil then
-    expect.no_more("hybrid.check", surplus)
-  end
+function hybrid.check(stamp)
   local is_stamp = type(stamp) == "table" and type(stamp[3]) == "string" and stamp[4] == nil
   for i = 1, 2 do
     is_stamp = is_stamp and math.type(stamp[i]) == "integer" and stamp[i] >= 0 and stamp[i] < LAST
@@ -140,12 +126,8 @@ end
 --- Compares two stamps: by time, then by counter, then by id in byte order.
 ---@param a table a stamp
 ---@param b table a stamp
----@param surplus nil
 ---@return integer # -1 if a is before b, 1 if it is after b, 0 if they are equal
-function hybrid.compare(a, b, surplus)
-  if surplus ~= nil then
-    expect.no_more("hybrid.compare", surplus)
-  end
+function hybrid.compare(a, b)
   expect.that("hybrid.compare", type(a) == "table" and a[1], "a stamp", a)
   expect.that("hybrid.compare", type(b) == "table" and b[1], "a stamp", b)
   for i = 1, 3 do

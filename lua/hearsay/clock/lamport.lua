@@ -39,17 +39,13 @@ end
 
 --- Makes a clock at 0.
 -- @treturn lamport
-function lamport.new(...)
-  expect.nothing("lamport.new", ...)
+function lamport.new()
   return setmetatable({ time = 0 }, Lamport)
 end
 
 --- Counts an event of this node, such as sending a message.
 -- @treturn integer its time, from 1
-function Lamport:tick(surplus)
-  if surplus ~= nil then
-    expect.no_more("lamport:tick", surplus)
-  end
+function Lamport:tick()
   self.time = self.time + 1
   return self.time
 end
@@ -57,10 +53,7 @@ end
 --- Counts an event of this node, and returns its stamp.
 -- @tparam[opt] string id by default this clock's own name, which is new at each start of the node
 -- @treturn table the array [time, id]
-function Lamport:stamp(id, surplus)
-  if surplus ~= nil then
-    expect.no_more("lamport:stamp", surplus)
-  end
+function Lamport:stamp(id)
   if id == nil and replica.is_in_node() then
     id = names.reserved(self)
   end
@@ -79,10 +72,7 @@ end
 -- @treturn[1] integer the time of the receipt
 -- @treturn[2] nil
 -- @treturn[2] err malformed_request; the clock is unchanged
-function Lamport:receive(stamp, surplus)
-  if surplus ~= nil then
-    expect.no_more("lamport:receive", surplus)
-  end
+function Lamport:receive(stamp)
   local time = stamp
   if type(stamp) == "table" then
     local ok, err = lamport.check(stamp)
@@ -101,10 +91,7 @@ end
 --- Whether something is a stamp.
 -- @param stamp
 -- @treturn boolean
-function lamport.is_stamp(stamp, surplus)
-  if surplus ~= nil then
-    expect.no_more("lamport.is_stamp", surplus)
-  end
+function lamport.is_stamp(stamp)
   return type(stamp) == "table" and is_time(stamp[1]) and type(stamp[2]) == "string"
     and stamp[3] == nil
 end
@@ -114,10 +101,7 @@ end
 -- @treturn[1] table the stamp
 -- @treturn[2] nil
 -- @treturn[2] err malformed_request
-function lamport.check(stamp, surplus)
-  if surplus ~= nil then
-    expect.no_more("lamport.check", surplus)
-  end
+function lamport.check(stamp)
   if not lamport.is_stamp(stamp) then
     return malformed("lamport", "a stamp, [a time from 0 below 2^62, a node's id]", stamp)
   end
@@ -128,10 +112,7 @@ end
 -- @tparam table a a stamp
 -- @tparam table b a stamp
 -- @treturn integer -1 if a is before b, 1 if it is after b, 0 if they are equal
-function lamport.compare(a, b, surplus)
-  if surplus ~= nil then
-    expect.no_more("lamport.compare", surplus)
-  end
+function lamport.compare(a, b)
   if type(a) ~= "table" or not a[1] then
     expect.that("lamport.compare", false, "a stamp", a)
   elseif type(b) ~= "table" or not b[1] then

@@ -39,10 +39,8 @@ local version_vector = {}
 local checked_id
 
 --- Makes a vector with all counts at 0.
----@param ... nil
 ---@return hearsay.clock.version_vector.Vector
-function version_vector.new(...)
-  expect.nothing("version_vector.new", ...)
+function version_vector.new()
   return setmetatable({ counts = {} }, Vector)
 end
 
@@ -63,13 +61,9 @@ end
 --- Checks that a value is a well-formed state of a vector.
 ---@param state any
 ---@param what? string (default "version vector") what the error message calls the value
----@param surplus nil
 ---@return table? # the state
 ---@return hearsay.errors.err? # malformed_request
-function version_vector.check(state, what, surplus)
-  if surplus ~= nil then
-    expect.no_more("version_vector.check", surplus)
-  end
+function version_vector.check(state, what)
   if not is_state(state) then
     return malformed(what or "version vector", "an object of replica ids to integers from 0", state)
   end
@@ -78,12 +72,8 @@ end
 
 --- Returns the count of a replica.
 ---@param id string
----@param surplus nil
 ---@return integer
-function Vector:get(id, surplus)
-  if surplus ~= nil then
-    expect.no_more("vector:get", surplus)
-  end
+function Vector:get(id)
   expect.that("vector:get", type(id) == "string", "a replica's id, a string", id)
   return self.counts[id] or 0
 end
@@ -99,13 +89,9 @@ end
 ---@param id? string the replica's name. By default each vector is its own replica, and is named
 ---  as the objects of hearsay.crdt are
 ---@param by? integer (default 1) the amount to add, which must not be negative
----@param surplus nil
 ---@return integer? # the new count; nil on an error, which changes nothing
 ---@return hearsay.errors.err? # abort if the count would not fit 64 bits
-function Vector:advance(id, by, surplus)
-  if surplus ~= nil then
-    expect.no_more("vector:advance", surplus)
-  end
+function Vector:advance(id, by)
   if id == nil and replica.is_in_node() then
     id = names.for_change(self, count_of, self.counts)
   elseif not by and id ~= checked_id then
@@ -130,13 +116,9 @@ end
 
 --- Merges the state of another vector into this one, by taking the greater count for each replica.
 ---@param state table
----@param surplus nil
 ---@return boolean? # whether any count has grown; nil on an error, which changes nothing
 ---@return hearsay.errors.err? # malformed_request
-function Vector:merge(state, surplus)
-  if surplus ~= nil then
-    expect.no_more("vector:merge", surplus)
-  end
+function Vector:merge(state)
   local ok, err = version_vector.check(state)
   if not ok then
     expect.object(self, "merge")
@@ -165,13 +147,9 @@ end
 
 --- Compares this vector with another.
 ---@param state table the state of the other vector
----@param surplus nil
 ---@return string? # "before", "after", "equal" or "concurrent"
 ---@return hearsay.errors.err? # malformed_request
-function Vector:compare(state, surplus)
-  if surplus ~= nil then
-    expect.no_more("vector:compare", surplus)
-  end
+function Vector:compare(state)
   local ok, err = version_vector.check(state)
   if not ok then
     expect.object(self, "compare")
@@ -185,12 +163,8 @@ function Vector:compare(state, surplus)
 end
 
 --- Returns the counts above 0, in no fixed order.
----@param surplus nil
 ---@return integer[]
-function Vector:values(surplus)
-  if surplus ~= nil then
-    expect.no_more("vector:values", surplus)
-  end
+function Vector:values()
   local list = {}
   for _, count in pairs(self.counts) do
     list[#list + 1] = count
@@ -199,12 +173,8 @@ function Vector:values(surplus)
 end
 
 --- Returns a copy of the counts above 0, for a message's body.
----@param surplus nil
 ---@return table<string, integer>
-function Vector:state(surplus)
-  if surplus ~= nil then
-    expect.no_more("vector:state", surplus)
-  end
+function Vector:state()
   local state = {}
   for id, count in pairs(self.counts) do
     state[id] = count

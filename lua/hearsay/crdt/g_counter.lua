@@ -33,8 +33,7 @@ local sums = setmetatable({}, { __mode = "k" })
 
 --- Makes a counter at 0.
 -- @treturn g_counter
-function g_counter.new(...)
-  expect.nothing("g_counter.new", ...)
+function g_counter.new()
   return setmetatable({ vector = version_vector.new() }, GCounter)
 end
 
@@ -89,10 +88,7 @@ end
 -- @treturn[2] nil
 -- @treturn[2] err abort if the sum does not fit 64 bits. Replicas that could not hear of each other
 --   may have accepted too much
-function GCounter:value(surplus)
-  if surplus ~= nil then
-    expect.no_more("g_counter:value", surplus)
-  end
+function GCounter:value()
   local sum = sums[self]
   if sum then
     return sum
@@ -119,10 +115,7 @@ end }
 
 --- Returns the counts of all replicas.
 -- @treturn table replica to count
-function GCounter:state(surplus)
-  if surplus ~= nil then
-    expect.no_more("g_counter:state", surplus)
-  end
+function GCounter:state()
   local state = self.vector:state()
   return replica.has_added_as_node and setmetatable(state, WITHOUT_NODE_ID) or state
 end
@@ -130,10 +123,7 @@ end
 --- Whether something is the state of a counter.
 -- @param state
 -- @treturn boolean
-function g_counter.is_state(state, surplus)
-  if surplus ~= nil then
-    expect.no_more("g_counter.is_state", surplus)
-  end
+function g_counter.is_state(state)
   return version_vector.check(state) ~= nil
 end
 
@@ -142,10 +132,7 @@ end
 -- @treturn[1] boolean whether anything was new
 -- @treturn[2] nil
 -- @treturn[2] err malformed_request; nothing is changed
-function GCounter:merge(state, surplus)
-  if surplus ~= nil then
-    expect.no_more("g_counter:merge", surplus)
-  end
+function GCounter:merge(state)
   replica.note_change(self)
   if state == nil then
     expect.object(self, "merge")
@@ -163,8 +150,7 @@ end
 
 --- Calls a function after each change of the value. hearsay.crdt says how callbacks run.
 -- @tparam fun(value:integer,old:integer) fn
-function GCounter:on_change(fn, ...)
-  expect.no_more("g_counter:on_change", ...)
+function GCounter:on_change(fn)
   self[CHANGES] = changes.listen(self[CHANGES], fn, changes.new_and_old)
 end
 

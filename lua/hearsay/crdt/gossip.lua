@@ -56,8 +56,7 @@ local gossip = {}
 -- @tparam[opt] boolean options.durable whether hearsay.durable must store the replica; default:
 --   `node.has_disk`. Pass false if its data may be lost, or if the script stores it in another way
 -- @raise on unknown options, an option out of its range, or a map with the option `replica`
-function gossip.start(replica, options, ...)
-  expect.no_more("gossip.start", ...)
+function gossip.start(replica, options)
   expect.that("gossip.start", (type(replica) == "table" or type(replica) == "userdata")
     and replica.state and replica.merge, "a replica with the methods state and merge", replica)
   expect.main_part("gossip.start")

@@ -40,10 +40,8 @@ Register.__index = Register
 local lww_register = {}
 
 --- Makes a register without a value.
----@param ... nil
 ---@return hearsay.crdt.lww_register.Register
-function lww_register.new(...)
-  expect.nothing("lww_register.new", ...)
+function lww_register.new()
   return setmetatable({}, Register)
 end
 
@@ -90,22 +88,14 @@ function Register:set(...)
 end
 
 --- Returns a copy of the value.
----@param surplus nil
 ---@return any # nil if there is none
-function Register:value(surplus)
-  if surplus ~= nil then
-    expect.no_more("register:value", surplus)
-  end
+function Register:value()
   return self.content and (json.decode(self.content, false, true))
 end
 
 --- Returns the value with its stamp.
----@param surplus nil
 ---@return table # `{value, stamp}`; empty if there is no value
-function Register:state(surplus)
-  if surplus ~= nil then
-    expect.no_more("register:state", surplus)
-  end
+function Register:state()
   if not self.stamp then
     return {}
   end
@@ -114,13 +104,9 @@ end
 
 --- Adopts the value in another replica's state, if its stamp is later.
 ---@param state table
----@param surplus nil
 ---@return boolean? # whether the value was adopted; nil on an error, which changes nothing
 ---@return hearsay.errors.err? # malformed_request
-function Register:merge(state, surplus)
-  if surplus ~= nil then
-    expect.no_more("register:merge", surplus)
-  end
+function Register:merge(state)
   replica.note_change(self)
   if type(state) ~= "table" or json.is_array(state)
     or (state.value == nil) ~= (state.stamp == nil) or state.stamp == nil and next(state) then
@@ -138,9 +124,7 @@ end
 
 --- Calls a function after each change of the value. hearsay.crdt says how callbacks run.
 ---@param fn fun(value: any, old: any)
----@param ... nil
-function Register:on_change(fn, ...)
-  expect.no_more("register:on_change", ...)
+function Register:on_change(fn)
   self["hearsay.changes"] = changes.listen(self["hearsay.changes"], fn, function(_, new, old)
     return decode(new), old and decode(old)
   end)

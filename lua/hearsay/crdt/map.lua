@@ -156,10 +156,8 @@ local map = {}
 --- Creates an empty map. Pass it to `hearsay.crdt.gossip` to replicate it.
 ---@param options? { replica: string? } `replica` names the writer outside a node. The name must be
 ---   new for each map
----@param ... nil
 ---@return hearsay.crdt.map.Map
-function map.new(options, ...)
-  expect.no_more("map.new", ...)
+function map.new(options)
   options = take_options("map.new", { replica = { "string" } }, options or {})
   local node = package.loaded.hearsay
   local store, warnings = map_store.new(), 0
@@ -278,12 +276,8 @@ end
 --- Returns a copy of the value of a key. A counter is an integer. A set is an array, in the order
 --- of its elements' JSON texts.
 ---@param key string
----@param surplus nil
 ---@return any value nil if there is none
-function Map:get(key, surplus)
-  if surplus ~= nil then
-    expect.no_more("map:get", surplus)
-  end
+function Map:get(key)
   begin(self, "get", key)
   return decode(self.store:text_of(key))
 end
@@ -291,12 +285,8 @@ end
 --- Whether the map has a key. If `element` is given, whether the key's set contains it. O(1).
 ---@param key string
 ---@param element? any
----@param surplus nil
 ---@return boolean
-function Map:has(key, element, surplus)
-  if surplus ~= nil then
-    expect.no_more("map:has", surplus)
-  end
+function Map:has(key, element)
   begin(self, "has", key)
   if element == nil then
     return self.store:kind_of(key) ~= nil
@@ -312,11 +302,7 @@ end
 ---@param value any any JSON value, including json.null
 ---@param options? { ttl: number? } `ttl` is the seconds until the value expires; by default it
 ---  never does
----@param surplus nil
-function Map:put(key, value, options, surplus)
-  if surplus ~= nil then
-    expect.no_more("map:put", surplus)
-  end
+function Map:put(key, value, options)
   begin(self, "put", key)
   local name, text = writer(self, "put"), encode("put", value)
   local ms = time_to_live("put", options)
@@ -336,12 +322,8 @@ end
 ---@param amount? integer (default 1) may be negative
 ---@param options? { ttl: number? } `ttl` is the seconds until the total that this node has added
 ---  since its start expires
----@param surplus nil
 ---@return integer # the new value
-function Map:increment(key, amount, options, surplus)
-  if surplus ~= nil then
-    expect.no_more("map:increment", surplus)
-  end
+function Map:increment(key, amount, options)
   begin(self, "increment", key)
   if amount == nil then
     amount = 1
@@ -367,12 +349,8 @@ end
 ---@param key string
 ---@param element any any JSON value; 1, 1.0 and "1" are different
 ---@param options? { ttl: number? } `ttl` is the seconds until this element expires
----@param surplus nil
 ---@return boolean # whether it is new
-function Map:add(key, element, options, surplus)
-  if surplus ~= nil then
-    expect.no_more("map:add", surplus)
-  end
+function Map:add(key, element, options)
   begin(self, "add", key)
   local name, text = writer(self, "add"), encode("add", element)
   local ms = time_to_live("add", options)
@@ -389,12 +367,8 @@ end
 --- Removes an element from a set. Removing the last element also removes the key.
 ---@param key string
 ---@param element any
----@param surplus nil
 ---@return boolean # whether the set had it
-function Map:discard(key, element, surplus)
-  if surplus ~= nil then
-    expect.no_more("map:discard", surplus)
-  end
+function Map:discard(key, element)
   begin(self, "discard", key)
   local name, text = writer(self, "discard"), encode("discard", element)
   check_kind(self, "discard", key, SET)
@@ -407,10 +381,11 @@ end
 --- Removes a key of any kind, with all writes to it that this node has seen. To remove one element
 --- of a set, use `discard`.
 ---@param key string
----@param ... nil
+---@param ... any
 ---@return boolean # whether the map had it
 function Map:remove(key, ...)
   begin(self, "remove", key)
+  -- Real nodes check this too: with an element, the call would remove the whole set.
   expect.that("map.remove", ... == nil, "only a key", ..., "discard removes one element of a set")
   local name, kind = writer(self, "remove"), self.store:kind_of(key)
   if kind then
@@ -424,12 +399,8 @@ end
 --- This is a write, so it wins over a concurrent remove.
 ---@param key string
 ---@param ttl number seconds from now
----@param surplus nil
 ---@return boolean # false if there is nothing to renew, for example because the entry has expired
-function Map:renew(key, ttl, surplus)
-  if surplus ~= nil then
-    expect.no_more("map:renew", surplus)
-  end
+function Map:renew(key, ttl)
   begin(self, "renew", key)
   local name, ms = writer(self, "renew"), time_to_live("renew", { ttl = ttl or false })
   local store = self.store
@@ -452,12 +423,8 @@ end
 
 --- Returns the keys, in byte order. O(all keys).
 ---@param prefix? string return only the keys that begin with this prefix
----@param surplus nil
 ---@return string[]
-function Map:keys(prefix, surplus)
-  if surplus ~= nil then
-    expect.no_more("map:keys", surplus)
-  end
+function Map:keys(prefix)
   prefix = prefix or ""
   begin(self, "keys", prefix)
   local found = {}
@@ -472,12 +439,8 @@ function Map:keys(prefix, surplus)
 end
 
 --- Returns a copy of all entries.
----@param surplus nil
 ---@return table<string, any>
-function Map:value(surplus)
-  if surplus ~= nil then
-    expect.no_more("map:value", surplus)
-  end
+function Map:value()
   begin(self, "value", "")
   local entries = {}
   for _, key in ipairs(self:keys()) do
@@ -492,9 +455,7 @@ end
 --- For a set, the function is called once for each element: `value` is an element that was added,
 --- or `old` is an element that was removed. A durable map also reports the entries that it loads.
 ---@param fn fun(key: string, value: any, old: any) nil stands for no entry
----@param ... nil
-function Map:on_change(fn, ...)
-  expect.no_more("map:on_change", ...)
+function Map:on_change(fn)
   begin(self, "on_change", "")
   self.changes = changes.listen(self.changes, fn, function(slot, new, old)
     return slots.split(slot), decode(new), decode(old)
@@ -504,12 +465,8 @@ end
 
 --- Returns the map's whole state, for `merge` on another replica. It includes the time that each
 --- entry has left.
----@param surplus nil
 ---@return table
-function Map:state(surplus)
-  if surplus ~= nil then
-    expect.no_more("map:state", surplus)
-  end
+function Map:state()
   begin(self, "state", "")
   return map_delta.make(self.store, {}, now(self), true)
 end
@@ -550,13 +507,9 @@ end
 
 --- Merges the result of another replica's `state` into this map.
 ---@param state table
----@param surplus nil
 ---@return boolean? # whether anything was new; nil on an error, which leaves the map unchanged
 ---@return hearsay.errors.err? # malformed_request
-function Map:merge(state, surplus)
-  if surplus ~= nil then
-    expect.no_more("map:merge", surplus)
-  end
+function Map:merge(state)
   begin(self, "merge", "")
   local ok, err = map_delta.check(state)
   if not ok then

@@ -56,10 +56,8 @@ local or_set = {}
 local NO_DOTS = {}
 
 --- Makes an empty set.
----@param ... nil
 ---@return hearsay.crdt.or_set.ORSet
-function or_set.new(...)
-  expect.nothing("or_set.new", ...)
+function or_set.new()
   return setmetatable({ seen = version_vector.new(), entries = {} }, ORSet)
 end
 
@@ -111,12 +109,8 @@ end
 
 --- Removes an element, with all adds of it that this replica has seen.
 ---@param element any
----@param surplus nil
 ---@return boolean # whether the set had it
-function ORSet:remove(element, surplus)
-  if surplus ~= nil then
-    expect.no_more("or_set:remove", surplus)
-  end
+function ORSet:remove(element)
   if element == nil then
     error("or_set.remove: expected an element", 2)
   end
@@ -135,12 +129,8 @@ end
 
 --- Whether the set has an element.
 ---@param element any
----@param surplus nil
 ---@return boolean
-function ORSet:has(element, surplus)
-  if surplus ~= nil then
-    expect.no_more("or_set:has", surplus)
-  end
+function ORSet:has(element)
   if element == nil then
     expect.object(self, "has")
     return false
@@ -149,23 +139,15 @@ function ORSet:has(element, surplus)
 end
 
 --- Returns copies of the elements, in the order of their JSON texts.
----@param surplus nil
 ---@return any[]
-function ORSet:value(surplus)
-  if surplus ~= nil then
-    expect.no_more("or_set:value", surplus)
-  end
+function ORSet:value()
   return decode_all(sorted.keys(self.entries))
 end
 
 --- Returns the set's state for `merge`: the elements, each with the ids of its adds (dots).
----@param surplus nil
 ---@return table # `seen`, the state of a version vector, and `entries`, an array of
 ---   [element, {replica: number}]
-function ORSet:state(surplus)
-  if surplus ~= nil then
-    expect.no_more("or_set:state", surplus)
-  end
+function ORSet:state()
   local texts = sorted.keys(self.entries)
   local list = decode_all(texts)
   for i, text in ipairs(texts) do
@@ -241,13 +223,9 @@ end
 
 --- Merges the adds and removes in another replica's state into this set.
 ---@param state table
----@param surplus nil
 ---@return boolean? # whether the state has changed; nil on an error, which changes nothing
 ---@return hearsay.errors.err? # malformed_request
-function ORSet:merge(state, surplus)
-  if surplus ~= nil then
-    expect.no_more("or_set:merge", surplus)
-  end
+function ORSet:merge(state)
   local form = replica.note_change(self)
   local theirs, err = read_entries(state)
   if not theirs then
@@ -295,9 +273,7 @@ end
 --- Registers a function to call for each element that is added or removed. hearsay.crdt says how
 --- callbacks run.
 ---@param fn fun(element: any, is_present: boolean)
----@param ... nil
-function ORSet:on_change(fn, ...)
-  expect.no_more("or_set:on_change", ...)
+function ORSet:on_change(fn)
   self["hearsay.changes"] = changes.listen(self["hearsay.changes"], fn, function(text, is_present)
     return json.decode(text, false, true), is_present
   end)

@@ -29,8 +29,7 @@ local CHANGES <const> = "hearsay.changes" -- the field of on_change; plain names
 
 --- Makes a counter at 0.
 -- @treturn pn_counter
-function pn_counter.new(...)
-  expect.nothing("pn_counter.new", ...)
+function pn_counter.new()
   return setmetatable({ plus = g_counter.new(), minus = g_counter.new() }, PNCounter)
 end
 
@@ -73,10 +72,7 @@ end
 -- @treturn[1] integer
 -- @treturn[2] nil
 -- @treturn[2] err abort if either does not fit 64 bits
-function PNCounter:value(surplus)
-  if surplus ~= nil then
-    expect.no_more("pn_counter:value", surplus)
-  end
+function PNCounter:value()
   local plus, err = self.plus:value()
   local minus, other_err = self.minus:value()
   if not plus or not minus then
@@ -87,10 +83,7 @@ end
 
 --- Returns the counts of all replicas.
 -- @treturn table `p` and `n`, each a table of replica to count
-function PNCounter:state(surplus)
-  if surplus ~= nil then
-    expect.no_more("pn_counter:state", surplus)
-  end
+function PNCounter:state()
   return { p = self.plus:state(), n = self.minus:state() }
 end
 
@@ -99,10 +92,7 @@ end
 -- @treturn[1] boolean whether anything was new
 -- @treturn[2] nil
 -- @treturn[2] err malformed_request; nothing is changed
-function PNCounter:merge(state, surplus)
-  if surplus ~= nil then
-    expect.no_more("pn_counter:merge", surplus)
-  end
+function PNCounter:merge(state)
   replica.note_change(self)
   local is_state = g_counter.is_state
   if type(state) ~= "table" or not is_state(state.p) or not is_state(state.n) then
@@ -119,8 +109,7 @@ end
 
 --- Calls a function after each change of the value. hearsay.crdt says how callbacks run.
 -- @tparam fun(value:integer,old:integer) fn
-function PNCounter:on_change(fn, ...)
-  expect.no_more("pn_counter:on_change", ...)
+function PNCounter:on_change(fn)
   self[CHANGES] = changes.listen(self[CHANGES], fn, changes.new_and_old)
 end
 

@@ -152,10 +152,9 @@ end
 ---@param count integer the number of the method's arguments, without `self`; they follow
 ---@param name any
 ---@param value any
----@param surplus any
 ---@return string? name nil if it was left out
 ---@return any value
-function replica.name_and_value(where, what, object, count, name, value, surplus)
+function replica.name_and_value(where, what, object, count, name, value)
   if count == 1 and name ~= nil and type(object) == "table" and (life or node_id()) then
     return nil, name
   end
@@ -166,8 +165,6 @@ function replica.name_and_value(where, what, object, count, name, value, surplus
   elseif type(name) ~= "string" or value == nil then
     error(("%s: expected a replica's id, a string, and %s. After init, a node may leave out the id")
       :format(where, what), 3)
-  elseif surplus ~= nil then
-    expect.no_more(where, surplus)
   end
   return name, value
 end
@@ -196,14 +193,11 @@ end
 ---@param object any the method's `self`
 ---@param name any
 ---@param delta any
----@param surplus any
 ---@return string? name nil if the library must choose it
 ---@return integer delta
-function replica.name_and_delta(where, object, name, delta, surplus)
+function replica.name_and_delta(where, object, name, delta)
   if type(object) ~= "table" or not getmetatable(object) then
     expect.object(object, "add")
-  elseif surplus ~= nil then
-    expect.no_more(where, surplus)
   elseif delta == nil and (life or node_id()) then
     name, delta = nil, name
   elseif name and name == (known_id or node_id()) then

@@ -11,7 +11,6 @@
 -- @module hearsay.gossip.flood
 
 local cluster = require "hearsay.internal.cluster"
-local expect = require "hearsay.internal.expect"
 local nesting = require "hearsay.nesting"
 local node = require "hearsay"
 local own = require "hearsay.internal.own"
@@ -27,8 +26,7 @@ local flood = {}
 --- Starts flooding. There are no parameters. Until `neighbours` is set, they are all other nodes.
 -- @tparam[opt] table options
 -- @treturn flood
-function flood.start(options, ...)
-  expect.no_more("flood.start", ...)
+function flood.start(options)
   take_options("gossip.start", { policy = { "string" } }, options or {})
   local self = setmetatable({ values = seen.new() }, Flood)
   own.on("flood", { value = "any" }, function(msg)
@@ -41,10 +39,7 @@ end
 -- @param value any JSON value
 -- @tparam[opt] string from the node it came from; none for a client's
 -- @treturn boolean whether it is new
-function Flood:add(value, from, surplus)
-  if surplus ~= nil then
-    expect.no_more("flood:add", surplus)
-  end
+function Flood:add(value, from)
   nesting.check(value)
   if not self.values:add(value) then
     return false

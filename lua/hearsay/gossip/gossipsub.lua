@@ -35,7 +35,6 @@
 
 local cluster = require "hearsay.internal.cluster"
 local copies = require "hearsay.internal.copies"
-local expect = require "hearsay.internal.expect"
 local flow = require "hearsay.flow"
 local gossip = require "hearsay.gossip"
 local json = require "hearsay.json"
@@ -260,10 +259,8 @@ end
 
 --- Starts GossipSub. `spread.mesh` lists the members of the mesh; a script must not modify it.
 ---@param options hearsay.gossip.gossipsub.start.options
----@param ... nil
 ---@return hearsay.gossip.gossipsub.Mesh
-function gossipsub.start(options, ...)
-  expect.no_more("gossipsub.start", ...)
+function gossipsub.start(options)
   local taken = take_options("gossip.start", OPTIONS, options)
   taken.low, taken.high = taken.low or (taken.degree * 2 / 3), taken.high or (2 * taken.degree)
   if taken.low > taken.degree or taken.degree > taken.high then
@@ -284,11 +281,7 @@ end
 --- Takes a node out of the mesh if it is no longer a neighbour. hearsay.membership calls this.
 ---@param id string
 ---@param is_up boolean
----@param surplus nil
-function Mesh:change(id, is_up, surplus)
-  if surplus ~= nil then
-    expect.no_more("mesh:change", surplus)
-  end
+function Mesh:change(id, is_up)
   local place = not is_up and place_in(self.mesh, id)
   if place then
     table.remove(self.mesh, place)
@@ -298,12 +291,8 @@ end
 
 --- Adds a value from a client.
 ---@param value any JSON
----@param surplus nil
 ---@return boolean # whether it is new
-function Mesh:add(value, surplus)
-  if surplus ~= nil then
-    expect.no_more("mesh:add", surplus)
-  end
+function Mesh:add(value)
   nesting.check(value)
   if self.values:has(value) then
     return false

@@ -17,7 +17,6 @@
 -- @module hearsay.gossip.push
 
 local cluster = require "hearsay.internal.cluster"
-local expect = require "hearsay.internal.expect"
 local link = require "hearsay.gossip.link"
 local nesting = require "hearsay.nesting"
 local node = require "hearsay"
@@ -46,8 +45,7 @@ local OPTIONS = {
 --   trips take longer
 -- @tparam[opt=2] number options.cap longest pause after a failure, in seconds
 -- @treturn spread
-function push.start(options, ...)
-  expect.no_more("push.start", ...)
+function push.start(options)
   options = take_options("gossip.start", OPTIONS, options)
   local self = setmetatable({
     options = options, values = seen.new(),
@@ -116,10 +114,7 @@ end
 --- Adds a value from a client.
 -- @param value any JSON value
 -- @treturn boolean whether it is new
-function Push:add(value, surplus)
-  if surplus ~= nil then
-    expect.no_more("push:add", surplus)
-  end
+function Push:add(value)
   nesting.check(value)
   local is_new = self.values:add(value)
   if is_new then

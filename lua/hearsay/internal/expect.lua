@@ -41,30 +41,6 @@ function expect.main_part(where)
   end
 end
 
--- Whether an argument is the module of the function `where`. A call with a colon, such as
--- `tasks:lock()`, passes it, and does what it seems to do.
----@param where string
----@param got any
----@return boolean
-local function is_module(where, got)
-  local name = where:match("%.([%w_]+)$")
-  return name ~= nil and type(got) == "table" and type(rawget(got, name)) == "function"
-end
-
---- Raises an error if a function has got more arguments than it takes. Every function of the
---- reference begins with this check, or in C with bind_no_more, which calls it. Most pass it their
---- `...`. That costs about 500 instructions, so a function that may run for each message has a last
---- parameter `surplus`, and calls this only if that is not nil.
----@param where string
----@param first any the first argument that the function would ignore
----@param second any the next one
-function expect.no_more(where, first, second)
-  if second ~= nil or first ~= nil and not is_module(where, first) then
-    expect.that(where, false, "no further argument", first == nil and second or first,
-      "If it is a further result of a call, put that call in parentheses")
-  end
-end
-
 --- Raises an error if no message or snapshot could hold a value that is not a table. An object that
 --- keeps such a value without encoding it would fail much later, and far from the cause.
 ---@param where string
@@ -100,18 +76,6 @@ function expect.object(self, method)
   if type(self) ~= "table" or getmetatable(self) == nil then
     expect.that(method, false, "its object, so call it with a colon", self)
   end
-end
-
---- Raises an error if a constructor that takes no initial state was given an argument. The module
---- itself is allowed, since the constructor may be called with a colon.
----@param where string
----@param got any
----@param ... any
-function expect.nothing(where, got, ...)
-  if got ~= nil and not is_module(where, got) then
-    expect.that(where, false, "no argument", got, "It starts empty, so change it afterwards")
-  end
-  expect.no_more(where, ...)
 end
 
 return expect

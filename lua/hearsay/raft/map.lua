@@ -7,16 +7,13 @@
 --     }
 -- @module hearsay.raft.map
 
-local expect = require "hearsay.internal.expect"
-
 local new_dict = require("hearsay.dict").new
 
 local map = {}
 
 --- The same as `dict.new`.
 -- @treturn table an empty hearsay.dict
-function map.new(...)
-  expect.nothing("map.new", ...)
+function map.new()
   return new_dict()
 end
 

@@ -8,7 +8,6 @@
 -- one.
 -- @module sim.base.schema
 
-local expect = require "hearsay.internal.expect"
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
@@ -67,7 +66,9 @@ local function unexpected(_, path)
 end
 
 --- Any value, null included.
-function schema.any()
+-- @param v
+-- @tparam[opt] string path its place, for the sentence
+function schema.any(v, path) -- luacheck: no unused args
   return nil
 end
 
@@ -112,8 +113,7 @@ made("string", schema.text)
 --- One given text, or true.
 -- @tparam string|boolean given
 -- @treturn function
-function schema.exactly(given, ...)
-  expect.no_more("schema.exactly", ...)
+function schema.exactly(given)
   return made(value.text(given), function(v, path)
     return v ~= given and expected(value.text(given), v, path) or nil
   end)
@@ -134,8 +134,7 @@ end
 --- A list whose items have a schema, or null, which is how Go writes a nil slice.
 -- @tparam function item
 -- @treturn function
-function schema.list(item, ...)
-  expect.no_more("schema.list", ...)
+function schema.list(item)
   item = usable(item)
   return made(function() return "list of " .. schema.describe(item) end, function(v, path)
     if v == json.null then
@@ -170,8 +169,7 @@ end
 -- @tparam[opt] table optional the schema of each field that may be missing
 -- @tparam[opt] function others the schema of all other fields, where an object may have some
 -- @treturn function
-function schema.object(fields, optional, others, ...)
-  expect.no_more("schema.object", ...)
+function schema.object(fields, optional, others)
   local names = sorted.keys(fields)
   for _, name in ipairs(names) do
     if type(fields[name]) == "string" then -- as in the declarations of node.on
@@ -208,8 +206,7 @@ end
 --- An object with any keys, whose values have a schema.
 -- @tparam function field
 -- @treturn function
-function schema.map(field, ...)
-  expect.no_more("schema.map", ...)
+function schema.map(field)
   return schema.object({}, nil, field)
 end
 
@@ -219,8 +216,7 @@ end
 -- @tparam string what describes it, as in "a read or a write"
 -- @tparam[opt] function hint_for gets a value that fits neither, and may return advice
 -- @treturn function
-function schema.either(first, second, what, hint_for, ...)
-  expect.no_more("schema.either", ...)
+function schema.either(first, second, what, hint_for)
   return made("`" .. what:gsub(" or ", "` or `") .. "`", function(v, path)
     if not (first(v, TRIAL) and second(v, TRIAL)) then
       return nil

@@ -103,7 +103,7 @@ describe("an error names the script's line for", function()
     ["m('crdt.or_set').new():add(node.id, { ttl = 5 })"] = "Only hearsay.crdt.map takes a ttl",
     ["m('crdt.or_set').new():add('milk', 'eggs')"] = "or_set.add: expected only an element",
     ["m('crdt.lww_register').new():set('k', 'v')"] = "lww_register.set: expected only a value",
-    ["m('seen').new():add(1, 2)"] = "seen:add: expected no further argument, got number",
+    ["m('seen').new():add(1, {})"] = "seen:add: expected no further argument, got table",
     ["m('json').encode({}, { indent = 2 })"] = "json.encode: expected true or false, got table",
     ["m('retry').backoff { jitter = 0.5 }"] = "jitter needs the option random",
   }) do

@@ -47,7 +47,7 @@ describe("in a node, this raises at the script's line:", function()
     ['m("kv").lin:cas(1, 2, 3, { create = true })'] = "expected true or false",
     ['m("kafka").serve("mine")'] = "expected a table of functions",
     ['m("kafka").serve({ refesh = print })'] = "kafka.serve: unknown option refesh",
-    ['m("log").new({ sync = true })'] = "log.new: expected no options",
+    ['m("log").new({ sync = true })'] = "have no name or options",
     ['m("swim").start():all("Alive")'] = 'got "Alive"',
     ['m("swim").start():state({ "n1" })'] = "expected a node's id",
     ['m("scope").on_exit({})'] = "expected a function",

@@ -147,7 +147,7 @@ describe("the reference", function()
           table.insert(names, 1, "self")
         end
         local extra = params[#names + 1]
-        if extra == "..." or extra == "surplus" then -- see expect.no_more
+        if extra == "..." or extra == "surplus" then -- see core/sim/bind/surplus.c
           names[#names + 1] = extra
         elseif params[#params] == "..." and names[#params] == "replica" then -- see crdt.replica
           names = lists.append(table.move(names, 1, #params - 1, 1, {}), { "..." })
@@ -159,11 +159,8 @@ describe("the reference", function()
     assert(checked > 100)
   end)
 
-  it("shows no parameter that only catches surplus arguments, and names the first", function()
+  it("names the first parameter of each function", function()
     each_function(function(_, item, where)
-      for _, param in ipairs(item.params) do
-        assert.not_equal("nil", require("docs.types").plain(param.type), where)
-      end
       local first = item.params[1]
       assert(not (first and first.name == "..." and first.type == "any"), where)
     end)

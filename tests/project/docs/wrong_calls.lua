@@ -1,7 +1,6 @@
 -- Calls every function of the reference with one argument too many, and with an unknown option if
--- it takes options. Most modules exist only in a node, so this also runs as a script:
---
---     ./node tests/project/docs/wrong_calls.lua node   writes its results as JSON
+-- it takes options. Most modules exist only in a node, so this also runs as a simulated node's
+-- script. It then writes its results as JSON to the file that its argument names.
 
 package.path = "scripts/?.lua;" .. package.path
 
@@ -15,13 +14,9 @@ local TAKES_ALL = {}
 for name in ([[hearsay.log hearsay.spawn hearsay.claim hearsay.always hearsay.parameters
   hearsay.tasks.run hearsay.tasks.spawn hearsay.testing.isolate hearsay.testing.kill
   hearsay.testing.pause hearsay.testing.resume hearsay.testing.restart Nodes.start
-  sim.base.schema.tuple]]):gmatch("%S+") do
+  hearsay.topology.build sim.base.schema.tuple hearsay.crdt.g_counter.add hearsay.crdt.or_set.add
+  hearsay.crdt.pn_counter.add hearsay.crdt.lww_register.set]]):gmatch("%S+") do
   TAKES_ALL[name] = true
-end
-
--- The checks of a schema are no calls of the user: the simulator calls them for each field.
-for _, name in ipairs({ "any", "boolean", "integer", "number", "text" }) do
-  TAKES_ALL["sim.base.schema." .. name] = true
 end
 
 local function new(module)
@@ -33,12 +28,7 @@ local function do_nothing() end
 -- Right arguments, for the functions that look at them before they meet the mistake. The list ends
 -- before the options, or is complete.
 local RIGHT = {
-  ["hearsay.crdt.g_counter.add"] = function() return new("crdt.g_counter"), "a", 1 end,
-  ["hearsay.crdt.pn_counter.add"] = function() return new("crdt.pn_counter"), "a", 1 end,
-  ["hearsay.crdt.or_set.add"] = function() return new("crdt.or_set"), "a", 1 end,
-  ["hearsay.crdt.lww_register.set"] = function() return new("crdt.lww_register"), "a", 1 end,
   ["hearsay.crdt.map.remove"] = function() return new("crdt.map"), "key" end,
-  ["hearsay.topology.build"] = function() return "random:2", { "a", "b", "c" }, 1 end,
 }
 
 local function named_map()
@@ -106,8 +96,9 @@ local function check_all(is_node)
   return result
 end
 
-if ... == "node" then
-  io.stdout:write(json.encode(check_all(true)), "\n")
-  os.exit(0)
+local result_path = ...
+if result_path then
+  local file <close> = assert(io.open(result_path, "w"))
+  assert(file:write(json.encode(check_all(true))))
 end
 return check_all

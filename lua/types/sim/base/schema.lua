@@ -13,7 +13,9 @@
 local schema = {}
 
 ---Any value, null included.
-function schema.any() end
+---@param v any
+---@param path? string its place, for the sentence
+function schema.any(v, path) end
 
 ---True or false.
 ---@param v any

@@ -38,16 +38,6 @@ before_each(function()
 end)
 
 describe("a dict", function()
-  it("refuses an argument too many", function()
-    local map = dict.new()
-    assert.error_matches(function() dict.new({ 1 }) end, "dict.new: expected")
-    for name, count in pairs({ get = 1, set = 2, parts = 0, clear = 0, add = 1 }) do
-      assert.error_matches(function()
-        map[name](map, table.unpack({ [count + 1] = 7 }, 1, count + 1))
-      end, "map:" .. name .. ": expected no further argument")
-    end
-  end)
-
   it("takes a method as a field, but no data", function()
     local map = dict.new()
     map.show = print
