@@ -95,8 +95,8 @@ $(BUILD)/embedded.c: $(BUNDLED) $(BUILD)/bundled $(EMBED)
 	@$(EMBED) $(if $(filter $(BUILD)/embed,$(EMBED)),--compile) $(BUILD)/embedded.bin $(BUNDLED) >$@
 
 # A tool of the build needs no hardening, which would make a link with LTO warn.
-$(BUILD)/embed $(BUILD)/precompile: $(BUILD)/%: $(BUILD)/core/main/%.o $(HOST_LIBRARY) $(BUILD)/lua.libs
-	@$(filter-out -fhardened,$(LINK)) -o $@ $< $(HOST_LIBRARY) @$(BUILD)/lua.libs $(SYSTEM_LIBS)
+$(BUILD)/embed $(BUILD)/precompile: $(BUILD)/%: $(BUILD)/core/main/%.o $(LIBRARY) $(BUILD)/lua.libs
+	@$(filter-out -fhardened,$(LINK)) -o $@ $< $(LIBRARY) @$(BUILD)/lua.libs $(SYSTEM_LIBS)
 
 $(BUILD)/embedded.o: $(BUILD)/embedded.c core/main/embedded.h core/base/bundle.h
 	@$(PROGRESS)

@@ -3,6 +3,8 @@
 #include "script/precompiled.h"
 
 #include "base/bundle.h"
+#include "sim/bind/signatures.h"
+#include "sim/bind/surplus.h"
 
 #include <lauxlib.h>
 
@@ -33,11 +35,15 @@ struct output {
   return is_done ? 0 : -1;
 }
 
-/* Returns 0, or -1 with errno. */
+/* Adds a file as the simulator loads it, which for some modules is with the checks of surplus.h.
+ * Returns 0, or -1 with errno. */
 [[nodiscard]] static int add_file(struct output *out, const char *path)
 {
   struct bytes source = {};
   int result = bundle_read(path, &source);
+  for (const struct module_signatures *m = signatures; result == 0 && m->name != nullptr; m++)
+    if (m->file != nullptr && strcmp(m->file, path) == 0)
+      result = surplus_add_checks(m, &source);
   if (result == 0)
     result = add_source(out, bytes_slice(&source));
   bytes_free(&source);

@@ -2,6 +2,7 @@
 
 #include "base/bundle.h"
 #include "base/error.h"
+#include "script/precompiled.h"
 
 #include <lauxlib.h>
 
@@ -47,20 +48,12 @@ static int read_source(const char *path, const struct chunks_edit *edit, struct 
   return status;
 }
 
-static int append_code(lua_State *L, const void *data, size_t length, void *code)
-{
-  (void)L;
-  return bytes_append(code, data, length);
-}
-
 /* Compiles in a separate state, so the first node's memory looks like that of the others. */
 static int compile(struct chunk *c, struct slice text, const char *name, struct error *e)
 {
   lua_State *compiler = luaL_newstate();
-  int status = compiler == nullptr ? LUA_ERRMEM
-                                   : luaL_loadbufferx(compiler, text.data, text.length, name, "t");
-  if (status == LUA_OK && lua_dump(compiler, append_code, &c->code, 0) != 0)
-    status = LUA_ERRMEM;
+  const int status =
+    compiler == nullptr ? LUA_ERRMEM : precompiled_dump(compiler, text, name, &c->code);
   if (status == LUA_ERRSYNTAX)
     error_set(e, "%s", lua_tostring(compiler, -1));
   if (compiler != nullptr)
@@ -74,7 +67,7 @@ static int load_uncached(lua_State *L, const char *path, const char *name,
 {
   struct bytes text = {};
   const int read = read_source(path, edit, &text);
-  const int status = read == LUA_OK ? luaL_loadbufferx(L, text.data, text.length, name, "t") : read;
+  const int status = read == LUA_OK ? precompiled_load(L, bytes_slice(&text), name) : read;
   bytes_free(&text);
   if (read == LUA_ERRMEM)
     lua_pushliteral(L, "out of memory"); /* may raise, so it comes last */

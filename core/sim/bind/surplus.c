@@ -28,7 +28,7 @@ static const struct signature *find_function(const struct module_signatures *m, 
  *
  *     function Lamport:stamp(id)
  *     function Lamport:stamp(id, surplus) if surplus ~= nil then require JUDGE(..) end */
-static int add_checks(const void *ctx, struct bytes *source)
+int surplus_add_checks(const void *ctx, struct bytes *source)
 {
   struct bytes out = {};
   int result = 0;
@@ -117,7 +117,7 @@ static int search(lua_State *L)
   lua_call(L, 1, 2); // name opener place, or: name tried nil
   const bool is_preloaded = lua_isfunction(L, 2);
   if (m->file != nullptr && !is_preloaded)
-    return require_search_edited(L, m->file, &(struct chunks_edit){add_checks, m});
+    return require_search_edited(L, m->file, &(struct chunks_edit){surplus_add_checks, m});
   if (m->name != nullptr && m->file == nullptr && lua_iscfunction(L, 2)) {
     lua_pushvalue(L, 2);
     lua_pushlightuserdata(L, (void *)(uintptr_t)m);

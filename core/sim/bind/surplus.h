@@ -8,9 +8,15 @@
 #ifndef HEARSAY_SIM_BIND_SURPLUS_H
 #define HEARSAY_SIM_BIND_SURPLUS_H
 
+#include "base/bytes.h"
+
 #include <lua.h>
 
 /* Turns the check on for the modules that this state loads from now on. Raises. */
 void surplus_open(lua_State *L);
+
+/* Adds the checks to a module's source. `ctx` is its struct module_signatures. Returns 0, or -1 on
+ * out of memory. */
+[[nodiscard]] int surplus_add_checks(const void *ctx, struct bytes *source);
 
 #endif
