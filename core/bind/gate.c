@@ -17,13 +17,11 @@ static int open_store(lua_State *L)
   return 0;
 }
 
-/* add_opaque(is_gated): says that the store has an object which does not report its changes. The
- * store then commits after any task has run, and if `is_gated` before any message leaves. */
+/* add_opaque(): says that the store has an object which does not report its changes. The store then
+ * commits after any task has run, and before any message leaves. */
 static int add_opaque(lua_State *L)
 {
-  struct gate_store *s = &node_of(L)->gate.store;
-  s->has_opaque = true;
-  s->is_polled |= lua_toboolean(L, 1) != 0;
+  node_of(L)->gate.store.has_opaque = true;
   return 0;
 }
 

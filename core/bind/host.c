@@ -132,14 +132,26 @@ static int has_file(lua_State *L)
   return 1;
 }
 
-/* find_logs(first_key): the text of recovery_find_logs. A folder that cannot be read has no logs. */
-static int find_logs(lua_State *L)
+/* list_files(): the names of the node's files, each with a zero byte after it. A folder that cannot
+ * be read has none. */
+static int list_files(lua_State *L)
 {
-  const struct slice first_key = bind_check_slice(L, 1);
   struct bytes *names = value_scratch(L);
   names->length = 0;
-  const bool is_listed = recovery_find_logs(node_of(L), first_key, names) == 0;
+  const bool is_listed = recovery_list_files(node_of(L), names) == 0;
   lua_pushlstring(L, names->data, is_listed ? names->length : 0);
+  return 1;
+}
+
+/* first_key(name): the key of recovery_first_key, or nil. */
+static int first_key(lua_State *L)
+{
+  const struct slice name = bind_check_slice(L, 1);
+  struct bytes *key = value_scratch(L);
+  key->length = 0;
+  if (!recovery_first_key(node_of(L), name, key))
+    return 0;
+  lua_pushlstring(L, key->data, key->length);
   return 1;
 }
 
@@ -275,14 +287,15 @@ int bind_host(lua_State *L)
                                        {"copy_shared", copy_shared},
                                        {"envelope_id", envelope_id},
                                        {"every_from", every_from},
-                                       {"find_logs", find_logs},
                                        {"find_region", find_region},
                                        {"find_shared", find_shared},
+                                       {"first_key", first_key},
                                        {"hand_over", hand_over},
                                        {"hand_to_all", hand_to_all},
                                        {"halt", halt},
                                        {"has_file", has_file},
                                        {"has_opened_log", has_opened_log},
+                                       {"list_files", list_files},
                                        {"is_utf8", is_utf8},
                                        {"load_file", load_file},
                                        {"memory_refusal", memory_refusal},

@@ -209,6 +209,16 @@ static int merge(lua_State *L)
   return merge_as(L, true);
 }
 
+/* set["hearsay.form"](set, shelf): see lua/hearsay/durable/registry.lua. */
+static int form(lua_State *L)
+{
+  lua_settop(L, 2);
+  state_require(L, "hearsay.durable.set"); // set shelf new_form
+  lua_insert(L, 1);
+  lua_call(L, 2, 1);
+  return 1;
+}
+
 int bind_await_load(lua_State *L)
 {
   (void)bind_check_seen(L, 1);
@@ -445,9 +455,9 @@ static int new_set(lua_State *L)
 int bind_seen(lua_State *L)
 {
   static const luaL_Reg methods[] = {
-    {"add", add},       {"difference", difference}, {"digest", digest},
-    {"has", has},       {"merge", merge},           {"since", since},
-    {"values", values}, {"version", version},       {nullptr, nullptr}};
+    {"add", add},           {"difference", difference}, {"digest", digest}, {"has", has},
+    {"merge", merge},       {"since", since},           {"values", values}, {"version", version},
+    {"hearsay.form", form}, {nullptr, nullptr}};
   static const luaL_Reg meta[] = {
     {"__len", length},    {"__newindex", refuse_change},
     {"__pairs", iterate}, {"__tostring", to_string},

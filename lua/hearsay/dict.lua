@@ -18,7 +18,7 @@ local digest = require "hearsay.digest"
 local expect = require "hearsay.internal.expect"
 local intake = require "hearsay.internal.intake"
 local json = require "hearsay.json"
-local replica = require "hearsay.crdt.replica"
+local registry = require "hearsay.durable.registry"
 
 local PART_BYTES = 128 << 10
 local ABSENT = {}
@@ -27,7 +27,7 @@ local WEAK, WEAK_KEYS = { __mode = "v" }, { __mode = "k" }
 -- short, a large map is split into many tables, called shards.
 local SHARDS, SPLIT_AT = 1024, 4096 -- the map is split after SPLIT_AT keys were added
 
-local check_memory, shelves, type = intake.check_memory, replica.shelves, type
+local check_memory, shelves, type = intake.check_memory, registry.shelves, type
 local hash, is_utf8 = digest.bytes, expect.is_utf8
 local hashes -- hearsay.raft.machine.hashes, once a map has a checksum
 
@@ -128,7 +128,7 @@ function Map:set(key, value)
     expect.encodable("map:set", "a value", value)
   end
   if shelves[self] then
-    local form = assert(replica.note_change(self))
+    local form = assert(registry.note_change(self))
     form:note_key(key)
     local old = value == nil and self:get(key)
     if old then
@@ -258,7 +258,7 @@ end
 --- Removes all keys.
 function Map:clear()
   if shelves[self] then
-    assert(replica.note_change(self)):note_clear()
+    assert(registry.note_change(self)):note_clear()
   end
   intake.note_effect()
   self[TABLES], self[UNDOS], self[MASK], self[ROOM] = { {} }, setmetatable({}, WEAK), 0, SPLIT_AT
@@ -271,6 +271,11 @@ function Map:add(part)
   for key, value in pairs(part) do
     self:set(key, value)
   end
+end
+
+-- Tells hearsay.durable how to store the map.
+Map["hearsay.form"] = function(self, shelf)
+  return require("hearsay.durable.dict")(self, shelf)
 end
 
 return dict

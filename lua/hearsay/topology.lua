@@ -266,14 +266,6 @@ function topology.neighbours(message, id)
   return given_neighbours(message, id)
 end
 
---- The same as `neighbours`.
--- @tparam table message
--- @tparam string id
--- @treturn {string,...}
-function topology.neighbors(message, id)
-  return given_neighbours(message, id)
-end
-
 --- The number of hops from one node to each node.
 -- @tparam table graph a topology
 -- @tparam string from a node id

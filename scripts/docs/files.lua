@@ -22,7 +22,7 @@ local GROUPS = {
   { title = "Replicated data", "crdt", "crdt.g_set", "crdt.g_counter", "crdt.pn_counter",
     "crdt.lww_register", "crdt.or_set", "crdt.map", "crdt.gossip", "registers", "clock.lamport",
     "clock.hybrid", "clock.version_vector", "synced_log" },
-  { title = "Services and requests", "quorum", "kv", "tso", "kafka", "txn", "raft", "raft.map" },
+  { title = "Services and requests", "quorum", "kv", "tso", "kafka", "txn", "raft" },
   { title = "Retries, locks and order", "retry", "tasks", "scope", "sorted" },
   { title = "For the simulator", "sim.workloads", "sim.base.schema", "random" },
   { title = "Rarely needed", "flow", "nesting", "kafka.recovery", "world" },
@@ -48,8 +48,8 @@ local WITHOUT_PAGE = "hearsay.kafka.recovery"
 
 -- These folders of lua/hearsay have only internal modules.
 local PRIVATE_FOLDERS = {
-  "crdt/map", "durable", "flow", "gossip/hub", "gossip/link", "internal", "outbox", "topology",
-  "raft/guards", "raft/machine", "raft/protocol",
+  "crdt/map", "crdt/or_set", "durable", "flow", "gossip/hub", "gossip/link", "internal", "outbox",
+  "topology", "raft/guards", "raft/machine", "raft/protocol",
 }
 
 function files.is_in_private_folder(path)
@@ -66,7 +66,7 @@ files.internal = {
   "brief", "codes", "digest", "dispatch", "kafka.gaps", "malformed", "take_options",
   "raft.guards", "raft.machine", "raft.progress", "raft.server", "raft.status", "raft.watchers",
   "crdt.changes", "crdt.delta", "crdt.elements", "crdt.names", "crdt.replica", "crdt.states",
-  "crdt.storage", "crdt.write_time",
+  "crdt.arguments", "crdt.write_time",
   "gossip.graph", "gossip.mismatch", "gossip.policies", "gossip.reconcile",
   "gossip.live_graph", "gossip.own_graph", "gossip.start", "gossip.storage",
 }

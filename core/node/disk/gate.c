@@ -188,7 +188,7 @@ void gate_store_open(lua_State *L, struct durable *d)
 bool gate_store_has_unreported(lua_State *L)
 {
   const struct gate_store *s = &node_of(L)->gate.store;
-  if (!s->is_polled)
+  if (!s->has_opaque)
     return false;
   lua_rawgeti(L, LUA_REGISTRYINDEX, s->look);
   lua_call(L, 0, 1);
@@ -236,13 +236,12 @@ void gate_store_committed(struct node *n, bool has_own_change)
 }
 
 /* Lets the store commit. No task may be running. Returns 0, or -1 with the store's `failure` set. */
-static int commit(struct node *n, bool is_background)
+static int commit(struct node *n)
 {
   struct gate_store *s = &n->gate.store;
   lua_rawgeti(n->L, LUA_REGISTRYINDEX, s->commit);
-  lua_pushboolean(n->L, is_background);
   watchdog_begin(n->L, &n->limits);
-  const int status = lua_pcall(n->L, 1, 0, 0);
+  const int status = lua_pcall(n->L, 0, 0, 0);
   (void)watchdog_end();
   if (status == LUA_OK)
     return 0;
@@ -269,7 +268,7 @@ static void sync_rest(struct waiter *self)
   struct gate_store *s = &g->store;
   struct failure f = {.first_stamp = NO_STAMP};
   if (s->has_news)
-    s->has_news = commit(n, true) != 0;
+    s->has_news = commit(n) != 0;
   (void)start_syncs(g, NO_STAMP, &f);
   if (is_worth_a_sync(s->log) && s->log->gated.first_stamp == 0)
     (void)s->log->sync(s->log, &f.why); /* a failure shows with the script's next change */
@@ -291,7 +290,7 @@ void gate_flush(struct node *n)
 {
   struct gate *g = &n->gate;
   if (g->store.has_news)
-    (void)commit(n, true);
+    (void)commit(n);
   if (g->store.log != nullptr && g->store.log->gated.first_stamp == 0)
     flush_log(g->store.log);
   for (struct durable *d = g->logs; d != nullptr; d = d->gated.next)
@@ -303,7 +302,7 @@ void gate_flush(struct node *n)
 int gate_hold(struct node *n, struct slice dest, struct slice line, bool is_error)
 {
   struct gate *g = &n->gate;
-  if (g->store.is_polled)
+  if (g->store.has_opaque)
     suspect_change(g);
   const struct header h = {.ticket = g->tickets + 1,
                            .msg_id = n->next_msg_id,
@@ -357,7 +356,7 @@ static void pass_messages(struct waiter *self)
   struct node *n = (struct node *)((char *)g - offsetof(struct node, gate));
   struct failure f = {.first_stamp = NO_STAMP};
   const uint64_t uncommitted = g->store.stamp;
-  if (uncommitted != 0 && uncommitted <= g->held_stamp && commit(n, false) != 0)
+  if (uncommitted != 0 && uncommitted <= g->held_stamp && commit(n) != 0)
     add_failure(&f, uncommitted, &g->store.failure);
   const uint64_t first_stamp = start_syncs(g, g->held_stamp, &f);
   while (gate_held_bytes(g) > 0) {

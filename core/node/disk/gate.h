@@ -41,11 +41,10 @@ void gate_after_sync(struct durable *d);
 /* --- the store ----------------------------------------------------------------------------- */
 
 /* Pops two functions, which must not wait. The lower one commits the store's changes to the log `d`.
- * It gets true if no message waits for it, and ends with gate_store_committed. The upper one
- * answers gate_store_has_unreported. Raises. */
+ * It ends with gate_store_committed. The upper one answers gate_store_has_unreported. Raises. */
 void gate_store_open(lua_State *L, struct durable *d);
 
-/* Whether a gated object that does not report its changes has changed since the last commit. This
+/* Whether an object that does not report its changes has changed since the last commit. This
  * runs the script's code, and raises. */
 [[nodiscard]] bool gate_store_has_unreported(lua_State *L);
 
@@ -67,7 +66,7 @@ static inline bool gate_must_hold(const struct node *n)
 {
   const struct gate *g = &n->gate;
   return g->is_used && n->current != nullptr &&
-         (g->logs != nullptr || g->held.length > 0 || g->store.stamp != 0 || g->store.is_polled);
+         (g->logs != nullptr || g->held.length > 0 || g->store.stamp != 0 || g->store.has_opaque);
 }
 
 /* Holds a copy of a line, which ends in a newline. Returns 0, or -1 on out of memory. */

@@ -27,10 +27,9 @@ struct gate_store {
   int commit;           /* in the registry: the function that writes the changes to that log */
   int look;             /* the same for the function that finds changes which nobody reports */
   uint64_t stamp;       /* of the oldest change that messages wait for, and no commit has; or 0 */
-  bool has_own_change;  /* otherwise that change is only suspected, because of `is_polled` */
+  bool has_own_change;  /* otherwise that change is only suspected, because of `has_opaque` */
   bool has_news;        /* there may be any change that no commit has */
   bool has_opaque;      /* some object does not report its changes */
-  bool is_polled;       /* messages wait for such an object */
   struct error failure; /* why the last commit has failed, or empty */
 };
 

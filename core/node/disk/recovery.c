@@ -45,14 +45,20 @@ struct file *recovery_file(struct node *n, struct slice name, const char *end, s
   return n->platform.vtable->open(n->platform.ctx, bytes_slice(&n->id), join(room, name, end), e);
 }
 
-bool recovery_has_file(const struct node *n, struct slice name)
+int recovery_list_files(const struct node *n, struct bytes *names)
 {
   const struct platform *p = &n->platform;
-  struct bytes names = {};
   struct error ignored;
+  if (p->vtable->list == nullptr)
+    return 0;
+  return p->vtable->list(p->ctx, bytes_slice(&n->id), names, &ignored);
+}
+
+bool recovery_has_file(const struct node *n, struct slice name)
+{
+  struct bytes names = {};
   bool is_found = false;
-  if (p->vtable->list != nullptr &&
-      p->vtable->list(p->ctx, bytes_slice(&n->id), &names, &ignored) == 0)
+  if (recovery_list_files(n, &names) == 0)
     for (size_t at = 0; at < names.length && !is_found; at += strlen(names.data + at) + 1)
       is_found = slice_equal(slice_of(names.data + at), name);
   bytes_free(&names);
@@ -60,46 +66,29 @@ bool recovery_has_file(const struct node *n, struct slice name)
 }
 
 struct peek {
-  struct slice key;
+  struct bytes *key;
   bool has_key;
 };
 
 static int take_first(void *ctx, const struct log_record *r, struct error *e)
 {
   struct peek *p = ctx;
-  p->has_key = slice_equal(r->key, p->key);
+  p->has_key = bytes_append_slice(p->key, r->key) == 0;
   return error_set(e, "one record is enough");
 }
 
-static bool begins_with(struct node *n, struct slice name, struct slice key)
-{
-  struct error ignored;
-  struct wal_found found;
-  struct peek p = {.key = key};
-  const struct platform *platform = &n->platform;
-  struct file *f =
-    platform->vtable->open_to_read(platform->ctx, bytes_slice(&n->id), name, &ignored);
-  if (f == nullptr)
-    return false;
-  (void)wal_read(f, take_first, &p, &found, &ignored);
-  f->vtable->close(f);
-  return p.has_key;
-}
-
-int recovery_find_logs(struct node *n, struct slice first_key, struct bytes *found)
+bool recovery_first_key(struct node *n, struct slice name, struct bytes *key)
 {
   const struct platform *p = &n->platform;
-  struct bytes names = {};
   struct error ignored;
-  int result =
-    p->vtable->list != nullptr ? p->vtable->list(p->ctx, bytes_slice(&n->id), &names, &ignored) : 0;
-  for (size_t at = 0; result == 0 && at < names.length; at += strlen(names.data + at) + 1) {
-    const struct slice name = slice_of(names.data + at);
-    if (strchr(name.data, '+') == nullptr && begins_with(n, name, first_key))
-      result = bytes_append(found, name.data, name.length + 1);
-  }
-  bytes_free(&names);
-  return result;
+  struct wal_found found;
+  struct peek peek = {.key = key};
+  struct file *f = p->vtable->open_to_read(p->ctx, bytes_slice(&n->id), name, &ignored);
+  if (f == nullptr)
+    return false;
+  (void)wal_read(f, take_first, &peek, &found, &ignored);
+  f->vtable->close(f);
+  return peek.has_key;
 }
 
 /* Removes a file. A leftover file does no harm, so a failure is only logged. */

@@ -53,10 +53,13 @@ void recovery_resume(struct node *n, struct wal *w, struct recovered *found);
 /* Whether the node has a file of this name. A folder that cannot be read has none. */
 bool recovery_has_file(const struct node *n, struct slice name);
 
-/* Appends the names of the node's logs that nobody has open, and whose first record has this key.
- * Each name ends in a zero byte. It changes no file. Returns 0, or -1 if it cannot list the folder
- * or has no memory. */
-[[nodiscard]] int recovery_find_logs(struct node *n, struct slice first_key, struct bytes *found);
+/* Appends the names of the node's files, each ending in a zero byte. Returns 0, or -1 if it cannot
+ * list the folder or has no memory. */
+[[nodiscard]] int recovery_list_files(const struct node *n, struct bytes *names);
+
+/* Appends the key of a log's first record to `key`. It only reads the file. Returns false if the
+ * file is no log, has no record or is open, and on out of memory. */
+[[nodiscard]] bool recovery_first_key(struct node *n, struct slice name, struct bytes *key);
 
 /* Opens or creates the node's file whose name is `name` followed by the suffix `end`. Returns NULL
  * with `e` filled on failure. */

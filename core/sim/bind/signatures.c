@@ -74,11 +74,7 @@ static const struct signature hearsay_dict[] = {
 static const struct signature hearsay_durable[] = {
   {"durable.keep", 3, "durable.keep", nullptr},
   {"durable.drop", 1, "durable.drop", nullptr},
-  {"durable.set", 4, "durable.set", nullptr},
-  {"durable.replica", 3, "durable.replica", nullptr},
   {"durable.refuse_stored", 1, "durable.refuse_stored", nullptr},
-  {"set:add", 1, "Set:add", nullptr},
-  {"replica:save", 0, "Replica:save", nullptr},
   {}};
 
 static const struct signature hearsay_log[] = {
@@ -227,7 +223,6 @@ static const struct signature hearsay_topology[] = {
   {"topology.hypercube", 1, "topology.hypercube", nullptr},
   {"topology.random_regular", 3, "topology.random_regular", nullptr},
   {"topology.neighbours", 2, "topology.neighbours", nullptr},
-  {"topology.neighbors", 2, "topology.neighbors", nullptr},
   {"topology.path_lengths", 2, "topology.path_lengths", nullptr},
   {"topology.diameter", 1, "topology.diameter", nullptr},
   {"topology.degree", 1, "topology.degree", nullptr},
@@ -264,6 +259,7 @@ static const struct signature hearsay_crdt_g_set[] = {
 static const struct signature hearsay_crdt_g_counter[] = {
   {"g_counter.new", 0, "g_counter.new", nullptr},
   {"g_counter.is_state", 1, "g_counter.is_state", nullptr},
+  {"g_counter:add", 2, "GCounter:add", nullptr},
   {"g_counter:value", 0, "GCounter:value", nullptr},
   {"g_counter:state", 0, "GCounter:state", nullptr},
   {"g_counter:merge", 1, "GCounter:merge", nullptr},
@@ -272,6 +268,7 @@ static const struct signature hearsay_crdt_g_counter[] = {
 
 static const struct signature hearsay_crdt_pn_counter[] = {
   {"pn_counter.new", 0, "pn_counter.new", nullptr},
+  {"pn_counter:add", 2, "PNCounter:add", nullptr},
   {"pn_counter:value", 0, "PNCounter:value", nullptr},
   {"pn_counter:state", 0, "PNCounter:state", nullptr},
   {"pn_counter:merge", 1, "PNCounter:merge", nullptr},
@@ -280,6 +277,7 @@ static const struct signature hearsay_crdt_pn_counter[] = {
 
 static const struct signature hearsay_crdt_lww_register[] = {
   {"lww_register.new", 0, "lww_register.new", nullptr},
+  {"register:set", 2, "Register:set", nullptr},
   {"register:value", 0, "Register:value", nullptr},
   {"register:state", 0, "Register:state", nullptr},
   {"register:merge", 1, "Register:merge", nullptr},
@@ -288,6 +286,7 @@ static const struct signature hearsay_crdt_lww_register[] = {
 
 static const struct signature hearsay_crdt_or_set[] = {
   {"or_set.new", 0, "or_set.new", nullptr},
+  {"or_set:add", 2, "ORSet:add", nullptr},
   {"or_set:remove", 1, "ORSet:remove", nullptr},
   {"or_set:has", 1, "ORSet:has", nullptr},
   {"or_set:value", 0, "ORSet:value", nullptr},
@@ -405,10 +404,6 @@ static const struct signature hearsay_raft[] = {
   {"server:time", 0, "Server:time", nullptr},
   {"server:schedule", 3, "Server:schedule", nullptr},
   {"server:cancel", 1, "Server:cancel", nullptr},
-  {}};
-
-static const struct signature hearsay_raft_map[] = {
-  {"map.new", 0, "map.new", nullptr},
   {}};
 
 static const struct signature hearsay_retry[] = {
@@ -565,7 +560,6 @@ const struct module_signatures signatures[] = {
   {"hearsay.kafka", "lua/hearsay/kafka.lua", hearsay_kafka},
   {"hearsay.txn", "lua/hearsay/txn.lua", hearsay_txn},
   {"hearsay.raft", "lua/hearsay/raft/init.lua", hearsay_raft},
-  {"hearsay.raft.map", "lua/hearsay/raft/map.lua", hearsay_raft_map},
   {"hearsay.retry", "lua/hearsay/retry.lua", hearsay_retry},
   {"hearsay.tasks", "lua/hearsay/tasks.lua", hearsay_tasks},
   {"hearsay.scope", "lua/hearsay/scope.lua", hearsay_scope},

@@ -12,12 +12,13 @@
 -- of a replica is the later one, and nothing is counted twice. The value is the sum.
 -- @module hearsay.crdt.g_counter
 
+local arguments = require "hearsay.crdt.arguments"
 local changes = require "hearsay.crdt.changes"
 local errors = require "hearsay.errors"
 local expect = require "hearsay.internal.expect"
 local malformed = require "hearsay.malformed"
 local names = require "hearsay.crdt.names"
-local replica = require "hearsay.crdt.replica"
+local registry = require "hearsay.durable.registry"
 local version_vector = require "hearsay.clock.version_vector"
 
 local GCounter = { __name = "hearsay.g_counter" }
@@ -67,19 +68,20 @@ end
 GCounter["hearsay.add"] = add -- for pn_counter, which checks the arguments itself
 
 --- Counts up.
--- @tparam[opt] string replica see hearsay.crdt; a node leaves it out
+-- @tparam[opt] string replica only before init and in plain Lua
 -- @tparam integer delta from 0
 -- @treturn[1] table a state with only this replica, which is all that others need to merge
 -- @treturn[2] nil
 -- @treturn[2] err abort if the sum would not fit 64 bits. Nothing is changed
 -- @raise error 12 (malformed-request) for any other delta. In a handler, that becomes the reply
-function GCounter:add(...)
-  local id, delta = replica.name_and_delta("g_counter.add", self, ...)
+function GCounter:add(replica, delta)
+  local id
+  id, delta = arguments.name_and_delta("g_counter.add", self, replica, delta)
   if delta < 0 then
     error(select(2, malformed("add", "a delta from 0", delta)), 0)
   end
   id = id or names.for_change(self, count_of, self.vector.counts)
-  replica.note_change(self)
+  registry.note_change(self)
   return add(self, id, delta)
 end
 
@@ -104,20 +106,10 @@ function GCounter:value()
   return sum
 end
 
--- A script that adds under node.id may look for its share under that name. It would get nil, and
--- send its peers nothing.
-local WITHOUT_NODE_ID = { __index = function(_, name)
-  if replica.is_node_id(name) and require("hearsay.internal.misuse").is_users_call(2) then
-    error("a counter's state has no count under node.id, since each start of a node counts under "
-      .. "a new name. Send the state that `add` returns, or the whole state", 2)
-  end
-end }
-
 --- Returns the counts of all replicas.
 -- @treturn table replica to count
 function GCounter:state()
-  local state = self.vector:state()
-  return replica.has_added_as_node and setmetatable(state, WITHOUT_NODE_ID) or state
+  return self.vector:state()
 end
 
 --- Whether something is the state of a counter.
@@ -133,7 +125,7 @@ end
 -- @treturn[2] nil
 -- @treturn[2] err malformed_request; nothing is changed
 function GCounter:merge(state)
-  replica.note_change(self)
+  registry.note_change(self)
   if state == nil then
     expect.object(self, "merge")
   end
@@ -152,6 +144,11 @@ end
 -- @tparam fun(value:integer,old:integer) fn
 function GCounter:on_change(fn)
   self[CHANGES] = changes.listen(self[CHANGES], fn, changes.new_and_old)
+end
+
+-- Tells hearsay.durable how to store the counter.
+GCounter["hearsay.form"] = function(self, shelf)
+  return require("hearsay.durable.state")(self, shelf)
 end
 
 return g_counter

@@ -26,10 +26,9 @@
 -- A change is made by a *replica*. Each object is its own replica, with a name such as
 -- "n1@5c1e07a9b2d4" that is new at each start of the node. So a restart loses nothing that another
 -- node has heard of, and two objects of one node can be merged. Before init and in plain Lua there
--- is no such name, so a change takes one as its first argument, as in `set:add("a", "milk")`. A
--- counter also takes a name after init. No other object may use a name of yours, and it must be new
--- after a restart, unless hearsay.durable stores the object. `node.id` is always safe, since it
--- stands for the object's own name.
+-- is no such name, so a change takes one as its first argument, as in `set:add("a", "milk")`. No
+-- other object may use that name, and it must be new after a restart, unless hearsay.durable stores
+-- the object. After init, a change takes no name.
 --
 -- Each replica that changed a counter, an or_set or a map leaves its name and one number in the
 -- state. A new object that has merged all changes of an earlier object of this node continues that

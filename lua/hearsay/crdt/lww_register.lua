@@ -20,6 +20,7 @@
 -- read instead, as in `name:value() or "nobody"`. The cost of a call grows only with the value.
 -- @module hearsay.crdt.lww_register
 
+local arguments = require "hearsay.crdt.arguments"
 local changes = require "hearsay.crdt.changes"
 local expect = require "hearsay.internal.expect"
 local intake = require "hearsay.internal.intake"
@@ -27,7 +28,7 @@ local json = require "hearsay.json"
 local lamport = require "hearsay.clock.lamport"
 local malformed = require "hearsay.malformed"
 local names = require "hearsay.crdt.names"
-local replica = require "hearsay.crdt.replica"
+local registry = require "hearsay.durable.registry"
 local write_time = require "hearsay.crdt.write_time"
 
 ---@class hearsay.crdt.lww_register.Register
@@ -73,16 +74,15 @@ function Register:take(value, stamp)
 end
 
 --- Writes a copy of a value, which replaces every value that this replica has seen.
--- @tparam[opt] string replica only before init and in plain Lua
--- @param value any JSON value, including json.null
----@param ... any
-function Register:set(...)
-  local id, value = replica.name_and_value("lww_register.set", "a value", self, select("#", ...),
-    ...)
+---@param replica? string only before init and in plain Lua
+---@param value any any JSON value, including json.null
+function Register:set(replica, value)
+  local id
+  id, value = arguments.name_and_json("lww_register.set", "a value", self, replica, value)
   id = id or names.reserved(self)
   intake.check_depth(value)
   intake.check_memory()
-  replica.note_change(self)
+  registry.note_change(self)
   local time = self.stamp and self.stamp[1] or 0
   self:take(value, { math.max(time + 1, write_time()), id })
 end
@@ -107,7 +107,7 @@ end
 ---@return boolean? # whether the value was adopted; nil on an error, which changes nothing
 ---@return hearsay.errors.err? # malformed_request
 function Register:merge(state)
-  replica.note_change(self)
+  registry.note_change(self)
   if type(state) ~= "table" or json.is_array(state)
     or (state.value == nil) ~= (state.stamp == nil) or state.stamp == nil and next(state) then
     expect.object(self, "merge")
@@ -128,6 +128,11 @@ function Register:on_change(fn)
   self["hearsay.changes"] = changes.listen(self["hearsay.changes"], fn, function(_, new, old)
     return decode(new), old and decode(old)
   end)
+end
+
+-- Tells hearsay.durable how to store the register.
+Register["hearsay.form"] = function(self, shelf)
+  return require("hearsay.durable.state")(self, shelf)
 end
 
 return lww_register

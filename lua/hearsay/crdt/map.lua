@@ -524,4 +524,9 @@ function Map:merge(state)
   return self:apply(state, now(self))
 end
 
+-- Tells hearsay.durable how to store the map.
+Map["hearsay.form"] = function(self, shelf)
+  return require("hearsay.crdt.map.disk").new(self, shelf)
+end
+
 return map

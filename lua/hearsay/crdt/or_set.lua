@@ -32,13 +32,14 @@
 -- Source: A. Bieniusa, M. Zawirski, N. Preguica, M. Shapiro, C. Baquero, V. Balegas, S. Duarte, An
 -- Optimized Conflict-free Replicated Set, INRIA 8083, 2012.
 
+local arguments = require "hearsay.crdt.arguments"
 local changes = require "hearsay.crdt.changes"
 local expect = require "hearsay.internal.expect"
 local intake = require "hearsay.internal.intake"
 local json = require "hearsay.json"
 local malformed = require "hearsay.malformed"
 local names = require "hearsay.crdt.names"
-local replica = require "hearsay.crdt.replica"
+local registry = require "hearsay.durable.registry"
 local sorted = require "hearsay.sorted"
 local version_vector = require "hearsay.clock.version_vector"
 
@@ -75,21 +76,17 @@ end
 
 --- Adds a copy of an element. If the set has it already, the add still wins over concurrent
 --- removes.
--- @tparam[opt] string replica only before init and in plain Lua
--- @param element any JSON value, where 1, 1.0 and "1" are different
----@param ... any
+---@param replica? string only before init and in plain Lua
+---@param element any any JSON value, where 1, 1.0 and "1" are different
 ---@return boolean? # whether it is new
 ---@return hearsay.errors.err? # abort if this replica's count of adds would overflow 64 bits
-function ORSet:add(...)
-  local id, element = replica.name_and_value("or_set.add", "an element", self, select("#", ...),
-    ...)
-  if replica.is_node_id(id) then
-    id = nil
-  end
+function ORSet:add(replica, element)
+  local id
+  id, element = arguments.name_and_json("or_set.add", "an element", self, replica, element)
   intake.check_depth(element)
   intake.check_memory()
   local text = text_of(element)
-  local form = replica.note_change(self)
+  local form = registry.note_change(self)
   if form then
     form:note_key(text)
   end
@@ -115,7 +112,7 @@ function ORSet:remove(element)
     error("or_set.remove: expected an element", 2)
   end
   local was_there = self:has(element)
-  local form = replica.note_change(self)
+  local form = registry.note_change(self)
   if form then
     form:note_key(text_of(element))
   end
@@ -226,7 +223,7 @@ end
 ---@return boolean? # whether the state has changed; nil on an error, which changes nothing
 ---@return hearsay.errors.err? # malformed_request
 function ORSet:merge(state)
-  local form = replica.note_change(self)
+  local form = registry.note_change(self)
   local theirs, err = read_entries(state)
   if not theirs then
     expect.object(self, "merge")
@@ -277,6 +274,11 @@ function ORSet:on_change(fn)
   self["hearsay.changes"] = changes.listen(self["hearsay.changes"], fn, function(text, is_present)
     return json.decode(text, false, true), is_present
   end)
+end
+
+-- Tells hearsay.durable how to store the set.
+ORSet["hearsay.form"] = function(self, shelf)
+  return require("hearsay.crdt.or_set.disk")(self, shelf, or_set.new)
 end
 
 return or_set

@@ -12,13 +12,14 @@
 -- away. With a single count nobody could tell which of two values is the later one.
 -- @module hearsay.crdt.pn_counter
 
+local arguments = require "hearsay.crdt.arguments"
 local changes = require "hearsay.crdt.changes"
 local errors = require "hearsay.errors"
 local expect = require "hearsay.internal.expect"
 local g_counter = require "hearsay.crdt.g_counter"
 local malformed = require "hearsay.malformed"
 local names = require "hearsay.crdt.names"
-local replica = require "hearsay.crdt.replica"
+local registry = require "hearsay.durable.registry"
 
 local PNCounter = { __name = "hearsay.pn_counter" }
 PNCounter.__index = PNCounter
@@ -39,20 +40,21 @@ local function count_of(self, id)
 end
 
 --- Counts up or down.
--- @tparam[opt] string replica see hearsay.crdt; a node leaves it out
+-- @tparam[opt] string replica only before init and in plain Lua
 -- @tparam integer delta
 -- @treturn[1] table a state with only this change, which is all that others need to merge
 -- @treturn[2] nil
 -- @treturn[2] err abort if all that was ever added, or taken away, would not fit 64 bits. Nothing
 --   is changed
 -- @raise error 12 (malformed-request) for any other delta. In a handler, that becomes the reply
-function PNCounter:add(...)
-  local id, delta = replica.name_and_delta("pn_counter.add", self, ...)
+function PNCounter:add(replica, delta)
+  local id
+  id, delta = arguments.name_and_delta("pn_counter.add", self, replica, delta)
   id = id or names.for_change(self, count_of, self.plus.vector.counts, self.minus.vector.counts)
   if delta == math.mininteger then -- it has no positive counterpart
     return nil, errors.new("abort", ("%d does not fit 64 bits"):format(delta))
   end
-  replica.note_change(self)
+  registry.note_change(self)
   local old = self[CHANGES] and self:value()
   local part, size = self.plus, delta
   if delta < 0 then
@@ -93,7 +95,7 @@ end
 -- @treturn[2] nil
 -- @treturn[2] err malformed_request; nothing is changed
 function PNCounter:merge(state)
-  replica.note_change(self)
+  registry.note_change(self)
   local is_state = g_counter.is_state
   if type(state) ~= "table" or not is_state(state.p) or not is_state(state.n) then
     expect.object(self, "merge")
@@ -111,6 +113,11 @@ end
 -- @tparam fun(value:integer,old:integer) fn
 function PNCounter:on_change(fn)
   self[CHANGES] = changes.listen(self[CHANGES], fn, changes.new_and_old)
+end
+
+-- Tells hearsay.durable how to store the counter.
+PNCounter["hearsay.form"] = function(self, shelf)
+  return require("hearsay.durable.state")(self, shelf)
 end
 
 return pn_counter

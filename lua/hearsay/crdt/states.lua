@@ -15,7 +15,7 @@ local host = require "hearsay.host"
 local json = require "hearsay.json"
 local node = require "hearsay"
 local own = require "hearsay.internal.own"
-local replicas = require "hearsay.crdt.replica"
+local registry = require "hearsay.durable.registry"
 local transfer = require "hearsay.internal.transfer"
 
 local SMALL = 4096 -- bytes; a state up to this size is sent whole, in one message
@@ -40,7 +40,6 @@ local EMPTY = { name = 0, text = "" }
 ---@field name string the type of the messages
 ---@field text string our state as JSON, captured at the start of the current gossip window
 ---@field windows integer the sequence number of the current gossip window
----@field is_saving? boolean whether a state of a replica with `gate = false` is on its way to disk
 ---@field transfers hearsay.internal.transfer.Transfers
 local States = {}
 States.__index = States
@@ -65,7 +64,7 @@ end
 ---@param is_settled boolean
 ---@return nil, table? # the error of a malformed state
 local function merge(self, peer, state, is_settled)
-  local is_changed, err = replicas.merge_stored(self.replica, state)
+  local is_changed, err = registry.merge_stored(self.replica, state)
   if host.is_live and (err or peer.is_misfit) then
     report_misfit(self, peer, err ~= nil)
   end
@@ -131,29 +130,11 @@ function states.start(replica, name, peers)
   return self
 end
 
--- Makes `text` the state to send, once it is on disk. After a failure, the next window tries again.
----@param self hearsay.crdt.states.States
----@param shelf hearsay.durable.shelf.Shelf
----@param text string
-local function save_and_offer(self, shelf, text)
-  local ok, is_saved = pcall(require("hearsay.durable.store").save, shelf)
-  self.is_saving = false
-  if ok and is_saved then
-    self.text = text
-  end
-end
-
 --- Captures the state to send in this gossip window (one round of sending). A stored replica must
 --- not send its own changes before they are on disk. Otherwise, after a restart, it could reuse
---- numbers that its peers have already seen. The output gate sees to that, unless it is turned off.
+--- numbers that its peers have already seen. The output gate sees to that.
 function States:begin_window()
-  local text, shelf = json.encode(self.replica:state(), true), replicas.shelves[self.replica]
-  if not shelf or shelf.is_gated then
-    self.text = text
-  elseif text ~= self.text and not self.is_saving then
-    node.spawn(save_and_offer, self, shelf, text)
-    self.is_saving = true
-  end
+  self.text = json.encode(self.replica:state(), true)
   self.windows = self.windows + 1
 end
 

@@ -9,6 +9,7 @@
 --- incomplete. Its number goes under the key "void" before the next commit begins, and readers skip
 --- the entries of such commits. The committed offset of the key "format" is the format's version.
 
+local folder = require "hearsay.internal.folder"
 local host = require "hearsay.host"
 local log = require "hearsay.log"
 local text_parts = require "hearsay.internal.text_parts"
@@ -25,7 +26,7 @@ local File = {}
 File.__index = File
 
 local file = {
-  NAME = "hearsay.store",
+  NAME = folder.STORE,
   --- The max bytes of text in one entry. Escaping can double them, and the encoder takes twice
   --- --max-line.
   PART_BYTES = math.min(64 << 10, host.max_line // 2),

@@ -1,6 +1,6 @@
 --- The form of an object that consists of keys, such as a dict, in the store. The object reports
 --- which keys change, and a piece is a list of *changes*, each with all that the object then has
---- under one key. hearsay.durable.kinds says what a change of each kind looks like.
+--- under one key. The object says what a change looks like, with a hearsay.durable.keyed.Kind.
 ---
 --- A compaction writes a change for every key, a slice at a time, and then drops the pieces from
 --- before it began. Each slice has the values of its moment, and later pieces win. So the script
@@ -21,7 +21,6 @@ local MIN_WASTE = 256 << 10 -- fewer bytes of changes never cause a compaction
 --- How to read and write the keys of one kind of object.
 ---@class hearsay.durable.keyed.Kind
 ---@field name string
----@field is_new_kind? boolean see hearsay.durable.Form
 ---@field needs_order? boolean see hearsay.durable.Form
 ---@field keys fun(object: any): fun(): any returns an iterator over the keys that it has now. The
 ---   object may change between two calls of the iterator
@@ -46,6 +45,8 @@ local MIN_WASTE = 256 << 10 -- fewer bytes of changes never cause a compaction
 ---@field must_rewrite? boolean whether the next commit writes all keys, in place of all pieces
 local Form = {}
 Form.__index = Form
+
+local keyed = {}
 
 -- Adds one piece to the shelf, with the changes of as many keys as fit.
 ---@param self hearsay.durable.keyed.Form
@@ -166,11 +167,7 @@ function Form:collect()
   elseif self.must_rewrite or frees_full_disk(self) then
     self:rewrite()
   else
-    local place = 0
-    add_pieces(self, function()
-      place = place + 1
-      return self.changed[place]
-    end)
+    add_pieces(self, keyed.each(self.changed))
   end
   self.changed, self.is_listed, self.shelf.is_changed = {}, {}, false
   if not self.is_compacting and self.later_bytes > math.max(self.base_bytes, MIN_WASTE) then
@@ -201,16 +198,29 @@ function Form:load(source)
   self.is_loading, self.shelf.is_changed = false, false
   self.must_rewrite = has_early_data and not (is_stored and self.access.is_replaced_by_load)
   if self.must_rewrite then
-    self.shelf:hold_messages()
+    gate.change()
   end
 end
 
----@param shelf hearsay.durable.shelf.Shelf
+--- Returns an iterator over the items that a list has now, as `keys` of a Kind must.
+---@param list any[]
+---@return fun(): any
+function keyed.each(list)
+  local place, count = 0, #list
+  return function()
+    place = place + 1
+    return place <= count and list[place] or nil
+  end
+end
+
 ---@param object table
+---@param shelf hearsay.durable.shelf.Shelf
 ---@param access hearsay.durable.keyed.Kind
 ---@return hearsay.durable.keyed.Form
-return function(shelf, object, access)
+function keyed.new(object, shelf, access)
   return setmetatable({ shelf = shelf, object = object, access = access, kind = access.name,
-    is_new_kind = access.is_new_kind, needs_order = access.needs_order, changed = {},
-    is_listed = {}, base_bytes = 0, later_bytes = 0 }, Form)
+    needs_order = access.needs_order, changed = {}, is_listed = {}, base_bytes = 0,
+    later_bytes = 0 }, Form)
 end
+
+return keyed

@@ -7,8 +7,7 @@
 local file = require "hearsay.durable.file"
 local json = require "hearsay.json"
 local lists = require "hearsay.internal.lists"
-local node = require "hearsay"
-local old_files = require "hearsay.internal.old_files"
+local node = require "hearsay.core"
 local runs = require "hearsay.durable.runs"
 local shelves = require "hearsay.durable.shelf"
 
@@ -16,21 +15,22 @@ local shelves = require "hearsay.durable.shelf"
 local NOTES = " notes"
 
 local UNCLAIMED = '%s has the object "%s", which this script does not keep. If you have renamed '
-  .. 'it, write durable.keep("NEW", object, { was = "%s" }). To delete it, write '
-  .. 'durable.drop("%s"). To save it for a later script, keep it without using it. If it belongs '
-  .. "to another service, give each its own --cluster or --data"
+  .. 'it, give it that name again, or write durable.keep("NEW", object, { was = "%s" }). To '
+  .. 'delete it, write durable.drop("%s"). To save it for a later script, keep it without using '
+  .. "it. If it belongs to another service, give each its own --cluster or --data"
 local NOT_DURABLE = 'this node has stored data in %s ("%s"), but `durable` is off, so it would '
   .. "ignore that data. Turn it on, or move the file away"
 
---- Says that the entries of some keys are obsolete, that a file of release 0.18.0 is imported, or
---- that a script has started.
+--- Says that the entries of some keys are obsolete, that a script has started, or what
+--- hearsay.durable.old_files has to remember.
 ---@class hearsay.durable.names.Note
 ---@field ends? table<string, integer> for each key, the offset after its obsolete entries
----@field imported? string the file's name
+---@field imported? string the name of a file whose object has moved into the store
 ---@field last? integer the last offset in that file
 ---@field run? hearsay.durable.runs.Run
----@field is_fresh? true the store was made in a folder without any file of release 0.18.0
+---@field is_fresh? true no other file of the folder held an object when the store was made
 
+---@class hearsay.durable.names
 local names = {}
 
 --- Returns all notes, the oldest first.
@@ -44,8 +44,8 @@ function names.notes(stored)
   return notes
 end
 
---- Whether the folder had no file of release 0.18.0 when the store was made. A log that looks like
---- one is then the script's own.
+--- Whether no other file held an object when the store was made. All other logs are then the
+--- script's own.
 ---@param stored hearsay.durable.file.File
 ---@return boolean
 function names.is_fresh(stored)
@@ -61,11 +61,8 @@ function names.commit(stored, note, source, shelf)
   stored:commit(function(add)
     if source and shelf then
       for piece in source.pieces do
-        if shelf.form.kind == "map" then
-          piece = require("hearsay.crdt.map.log").copy_record(piece, source, stored.logs,
-            shelves.chunks_key(shelf.name))
-        end
-        add(shelf.key, piece)
+        local form = shelf.form
+        add(shelf.key, form.copy_piece and form:copy_piece(piece, source, stored.logs) or piece)
       end
     end
     add(NOTES, json.encode(note, true))
@@ -166,9 +163,6 @@ function names.settle(stored, by_name, dropped)
     if owner and owner.name ~= name or not owner and dropped[name] then
       remove(stored, name, key, owner)
     end
-  end
-  if not stored:keys()[1] and not old_files.find()[1] then
-    names.commit(stored, { is_fresh = true })
   end
   local is_noted = earlier[1] and earlier[#earlier].script == own.script
   return keys[1] ~= nil, not is_noted and { run = own } or nil

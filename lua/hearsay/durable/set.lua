@@ -4,19 +4,16 @@
 local backlog = require "hearsay.backlog"
 local file = require "hearsay.durable.file"
 local gate = require "hearsay.gate"
-local host = require "hearsay.host"
 local json = require "hearsay.json"
-
--- About the most values per call of `on_load`, so that a call stays within the node's limit on Lua
--- instructions.
-local VALUES_AT_ONCE = 50000
+local registry = require "hearsay.durable.registry"
 
 ---@class hearsay.durable.set.Form: hearsay.durable.Form
 ---@field shelf hearsay.durable.shelf.Shelf
 ---@field values hearsay.seen.seen
 ---@field saved integer the shelf has had all values up to this version
----@field insert? fun(value: any): boolean see durable.set
----@field on_load? fun(before: integer) see durable.set
+---@field takes_peers_values? boolean whether the script also calls `add` for its peers' values. If
+---   so, messages wait only for the values that it adds while it serves a client
+---@field after_load? fun(before: integer) gets the set's version before the load
 local Form = { kind = "set" }
 Form.__index = Form
 
@@ -37,41 +34,34 @@ function Form:rewrite()
   self:collect()
 end
 
+--- Adds the values of one stored piece to the set.
+---@param list any[]
+function Form:add_loaded(list)
+  backlog.merge(self.values, list)
+end
+
 ---@param source hearsay.durable.Source
 function Form:load(source)
-  local values, on_load = self.values, self.on_load
   self:collect() -- the values from before the load
-  local before = #values
+  local before = #self.values
   for piece in source.pieces do
     local list = json.decode(piece, false, true)
     if not json.is_array(list) then
       error(source.name .. " has the state of another type than a set", 0)
-    elseif self.insert and not on_load then
-      for _, value in ipairs(list) do
-        host.next_slice()
-        self.insert(value)
-      end
-    else
-      backlog.merge(values, list)
     end
-    if on_load and #values - before >= VALUES_AT_ONCE then
-      on_load(before)
-      before = #values
-    end
+    self:add_loaded(list)
   end
-  self.saved = #values
-  gate.keep_set(values, self.shelf.is_gated)
-  if on_load then
-    on_load(before)
+  self.saved = #self.values
+  gate.keep_set(self.values, not self.takes_peers_values)
+  if self.after_load then
+    self.after_load(before)
   end
 end
 
----@param shelf hearsay.durable.shelf.Shelf
 ---@param values hearsay.seen.seen
----@param insert? fun(value: any): boolean
----@param on_load? fun(before: integer)
+---@param shelf hearsay.durable.shelf.Shelf
 ---@return hearsay.durable.set.Form
-return function(shelf, values, insert, on_load)
-  return setmetatable({ shelf = shelf, values = values, saved = 0, insert = insert,
-    on_load = on_load }, Form)
+return function(values, shelf)
+  registry.assign(values, shelf) -- the kept object may be one that has the set inside
+  return setmetatable({ shelf = shelf, values = values, saved = 0 }, Form)
 end

@@ -62,10 +62,10 @@ function Form:load(source)
   self.text = (self.is_opaque or has_early_change) and (last or "") or encode(self)
 end
 
----@param shelf hearsay.durable.shelf.Shelf
 ---@param object table
----@param is_opaque boolean false if the object reports its changes to the shelf
+---@param shelf hearsay.durable.shelf.Shelf
+---@param is_opaque? boolean true unless the object reports its changes to the shelf
 ---@return hearsay.durable.state.Form
-return function(shelf, object, is_opaque)
+return function(object, shelf, is_opaque)
   return setmetatable({ shelf = shelf, object = object, is_opaque = is_opaque }, Form)
 end

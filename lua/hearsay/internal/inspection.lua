@@ -3,7 +3,6 @@
 --- would delete expired entries.
 
 local cluster = require "hearsay.internal.cluster"
-local dispatch = require "hearsay.dispatch"
 local json = require "hearsay.json"
 local lists = require "hearsay.internal.lists"
 local replicas = require "hearsay.internal.replicas"
@@ -122,12 +121,13 @@ local function each_replica(describe)
   end))
 end
 
----@type table<string, fun(): table>
+---@type table<string, fun(fields: table): table>
 local answers = {}
 
 -- Returns the declared fields of each type of message that clients may send.
-function answers.fields()
-  return dispatch.fields
+---@param fields table
+function answers.fields(fields)
+  return fields
 end
 
 -- Returns a sim.ReplicaSummary for each replica. Its `version` also shows the writes that leave a
@@ -151,7 +151,8 @@ function answers.items()
 end
 
 ---@param question string
+---@param fields table the declared fields of each handler, from hearsay.dispatch
 ---@return string # JSON
-return function(question)
-  return json.encode(answers[question]())
+return function(question, fields)
+  return json.encode(answers[question](fields))
 end

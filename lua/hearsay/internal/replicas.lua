@@ -42,7 +42,7 @@ end
 ---@param object any
 ---@param name string
 function replicas.note_stored(object, name)
-  entry_of(object, name).name = name:gsub("%.log$", "")
+  entry_of(object, name).name = name
 end
 
 return replicas

@@ -24,6 +24,7 @@ local PART = "on_init" -- the name under which the start reports the node's heal
 local running = coroutine.running
 
 ---@class hearsay.internal.startup
+---@field before_store function[] may still keep objects; they run before the store is opened
 ---@field loads function[] load the objects of durable.keep
 ---@field on_init function[] the functions of node.on_init
 ---@field last_on_init function? runs after those
@@ -31,7 +32,8 @@ local running = coroutine.running
 ---@field unfinished_inits table<thread, integer?> the coroutines of those that have begun, and not
 ---   returned, each with its function's place in `on_init`
 ---@field has_id boolean whether the node has taken its `init`
-local startup = { loads = {}, on_init = {}, unfinished_inits = {}, has_id = false }
+local startup = { before_store = {}, loads = {}, on_init = {}, unfinished_inits = {},
+  has_id = false }
 
 local has_failed, first_error = false, nil -- recording them needs no memory, which may be the cause
 local start_ended = node.condition()
@@ -153,25 +155,27 @@ local function report_overdue()
   node.set_serving(false, why_overdue(), PART)
 end
 
+---@return hearsay.durable.file.File
+local function open_store()
+  return require("hearsay.durable.store").open()
+end
+
 -- Opening the store refuses data that the script does not keep, even if it keeps none.
 local function load_store()
-  require("hearsay.durable.store").open()
+  for _, keep in ipairs(startup.before_store) do
+    keep()
+  end
+  open_store()
   for _, load in ipairs(startup.loads) do
     load()
   end
 end
 
--- Release 0.18.0 kept each object in a log, which may look like a log of the script. That is why we
--- look only once on_init has had the chance to open its logs. A script that has logs but no store
--- may open them at any time.
-local function refuse_old_files()
+-- Refuses to start beside another file whose data the script would ignore.
+local function check_other_files()
   local _ <close> = guard
-  if package.loaded["hearsay.log"] and not package.loaded["hearsay.durable.store"] then
-    return
-  end
-  local names = require("hearsay.internal.old_files").find()
-  if names[1] then
-    require("hearsay.durable.store").settle_old_files(names)
+  if require("hearsay.internal.folder").other_files()[1] then
+    require("hearsay.durable.old_files").settle_rest(open_store)
   end
 end
 
@@ -179,7 +183,7 @@ end
 ---@param msg table
 local function run_on_init(msg)
   startup.on_init[#startup.on_init + 1] = startup.last_on_init
-  if startup.loads[1] or host.has_file("hearsay.store") then
+  if startup.before_store[1] or startup.loads[1] or host.has_file("hearsay.store") then
     table.insert(startup.on_init, 1, load_store)
   end
   for place in ipairs(startup.on_init) do
@@ -191,7 +195,7 @@ local function run_on_init(msg)
   end
   host.spawn_next(function()
     if node.has_folder and not has_failed then
-      pcall(refuse_old_files) -- the guard records its error
+      pcall(check_other_files) -- the guard records its error
     end
     if is_starting() then
       is_reported = true

@@ -109,12 +109,6 @@ function topology.build(name, ids, ...) end
 ---@return string[] # neighbour ids; empty if the message names none
 function topology.neighbours(message, id) end
 
----The same as `neighbours`.
----@param message table
----@param id string
----@return string[]
-function topology.neighbors(message, id) end
-
 ---The number of hops from one node to each node.
 ---
 ---Raises if the graph has no such node

@@ -49,7 +49,7 @@ local sh = dofile("tests/helpers/shell.lua").open(teardown)
 
 local function start(script, options)
   options = options or {}
-  options.sync_time, options.strict = 5, false
+  options.sync_time, options.strict, options.disk = 5, false, true
   return testing.start(sh:write("node.lua", script), options)
 end
 
@@ -193,13 +193,12 @@ it("a log's change that no message follows is synced soon", function()
   end))
 end)
 
-describe("a store of hearsay.durable, without a call of save,", function()
+describe("the store of hearsay.durable", function()
   local OWN_CLASS = [[{ n = 0, state = function(self) return self.n end,
     merge = function(self, n) self.n = math.max(self.n, n) return true end }]]
   local STORE = [[
     local crdt, durable, node = require "hearsay.crdt", require "hearsay.durable", require "hearsay"
-    local it = %s
-    durable.%s("data.log", it)
+    local it = durable.keep("data", %s)
     node.on("add", function() %s return { type = "ok" } end)
     node.on("count", function() return { type = "ok", count = %s } end)
     node.on("merge", function(msg) it:merge(msg.body.state) return { type = "ok" } end)
@@ -207,14 +206,14 @@ describe("a store of hearsay.durable, without a call of save,", function()
     node.on("put", function(msg) it:put(msg.body.key, 1) return { type = "ok" } end)
   ]]
   local CASES = {
-    set = { 'require("hearsay.seen").new()', "set", "it:add(1)", "#it", state = { 5 } },
-    g_set = { "crdt.g_set.new()", "replica", "it:add(1)", "#it:value()", state = { 5 } },
-    g_counter = { "crdt.g_counter.new()", "replica", "it:add(1)", "it:value()", state = { a = 1 } },
-    pn_counter = { "crdt.pn_counter.new()", "replica", "it:add(-1)", "-it:value()" },
-    or_set = { "crdt.or_set.new()", "replica", "it:add(1)", "#it:value()" },
-    lww_register = { "crdt.lww_register.new()", "replica", "it:set(1)", "it:value() or 0" },
-    map = { "crdt.map.new()", "replica", 'it:add("ann", 1)', '#(it:get("ann") or {})' },
-    ["a class of the script"] = { OWN_CLASS, "replica", "it.n = 1", "it.n" },
+    set = { 'require("hearsay.seen").new()', "it:add(1)", "#it", state = { 5 } },
+    g_set = { "crdt.g_set.new()", "it:add(1)", "#it:value()", state = { 5 } },
+    g_counter = { "crdt.g_counter.new()", "it:add(1)", "it:value()", state = { a = 1 } },
+    pn_counter = { "crdt.pn_counter.new()", "it:add(-1)", "-it:value()" },
+    or_set = { "crdt.or_set.new()", "it:add(1)", "#it:value()" },
+    lww_register = { "crdt.lww_register.new()", "it:set(1)", "it:value() or 0" },
+    map = { "crdt.map.new()", 'it:add("ann", 1)', '#(it:get("ann") or {})' },
+    ["a class of the script"] = { OWN_CLASS, "it.n = 1", "it.n" },
   }
   local function maker(case)
     return function(options) return start(STORE:format(table.unpack(case)), options) end
@@ -249,31 +248,6 @@ describe("a store of hearsay.durable, without a call of save,", function()
       assert(nodes:ask("n1", { type = "add" }))
       nodes:run(5)
       assert.equal(1, assert(nodes:ask("n0", { type = "count" })).count)
-    end)
-  end
-
-  for _, name in ipairs({ "g_counter", "map" }) do
-    it("replies at once with gate = false: " .. name, function()
-      local script = STORE:gsub(", it%)", ", it, { gate = false })")
-        :format(table.unpack(CASES[name]))
-      assert.equal(0, milliseconds(start(script), { type = "add" }))
-    end)
-  end
-
-  for _, name in ipairs({ "g_counter", "a class of the script" }) do
-    it("with gate = false, holds only the gossip until the disk has synced: " .. name, function()
-      local script = STORE:gsub(", it%)", ", it, { gate = false })")
-        :format(table.unpack(CASES[name])) .. 'require("hearsay.crdt.gossip").start(it)'
-      local nodes = start(script, { nodes = 2 })
-      local function count(id) return assert(nodes:ask(id, { type = "count" })).count end
-      nodes:run(3)
-      nodes.world:disk_rule("n0", "sync", "hangs")
-      assert(nodes:ask("n0", { type = "add" }))
-      nodes:run(3)
-      assert.same({ 1, 0 }, { count("n0"), count("n1") })
-      nodes.world:disk_rule("n0", "sync", "works")
-      nodes:run(5)
-      assert.equal(1, count("n1"))
     end)
   end
 

@@ -44,11 +44,6 @@ describe("a client's value", function()
     assert.same({}, nodes:ask("n0", { type = "read" }).value)
   end)
 
-  it("is not counted under the id of a peer", function()
-    assert.matches("That node counts under a name of its own",
-      error_of("m('crdt.g_counter').new():add('n1', value)", 5, { nodes = 2 }).text)
-  end)
-
   it("is not refused by a set when it comes from a peer, who has acknowledged it", function()
     assert.is_nil(error_of([[if msg.src == "n0" then m("seen").new():add(value)
       else assert(node.rpc("n1", msg.body)) end]], nested(125), { nodes = 2 }))
@@ -87,10 +82,10 @@ end)
 describe("an error names the script's line for", function()
   local CUT = "('café'):sub(1, 4)"
   for code, expected in pairs({
-    ["m('raft.map').new():set(CUT, 1)"] = "map:set: expected a key in UTF-8",
-    ["m('raft.map').new():set('k', CUT)"] = "map:set: expected a value in UTF-8",
+    ["m('dict').new():set(CUT, 1)"] = "map:set: expected a key in UTF-8",
+    ["m('dict').new():set('k', CUT)"] = "map:set: expected a value in UTF-8",
     ["m('dict').new():set('k', 'a \"long\"\\n\\u{d800}')"] = "expected a value in UTF-8",
-    ["m('raft.map').new():set('k', 0/0)"] = "map:set: expected a value that JSON can hold",
+    ["m('dict').new():set('k', 0/0)"] = "map:set: expected a value that JSON can hold",
     ["m('log').new():append(CUT, 1)"] = "expected a key in UTF-8",
     ["m('log').new():insert(CUT, 0, 1)"] = "expected a key in UTF-8",
     ["m('log').new():commit(CUT, 0)"] = "expected a key in UTF-8",
@@ -100,7 +95,11 @@ describe("an error names the script's line for", function()
     ["m('registers').new():write({ { 1, CUT } })"] = "expected a value in UTF-8",
     ["m('registers').new():write({ { 1.5, 1 } })"] = "expected an integer or a string as a key",
     ["m('crdt.or_set').new():add('milk', { ttl = 5 })"] = "or_set.add: expected only an element",
-    ["m('crdt.or_set').new():add(node.id, { ttl = 5 })"] = "Only hearsay.crdt.map takes a ttl",
+    ["m('crdt.or_set').new():add(7, { ttl = 5 })"] = "Only hearsay.crdt.map takes a key or a ttl",
+    ["m('crdt.or_set').new():add(node.id, 'milk')"] = "leave the name out",
+    ["m('crdt.or_set').new():add()"] = "or_set.add: expected an element",
+    ["m('crdt.g_counter').new():add('post1', 1)"] = "g_counter.add: expected only a delta",
+    ["m('crdt.pn_counter').new():add(node.id, 1)"] = "pn_counter.add: expected only a delta",
     ["m('crdt.or_set').new():add('milk', 'eggs')"] = "or_set.add: expected only an element",
     ["m('crdt.lww_register').new():set('k', 'v')"] = "lww_register.set: expected only a value",
     ["m('seen').new():add(1, {})"] = "seen:add: expected no further argument, got table",
@@ -117,11 +116,11 @@ end)
 
 describe("no error comes from", function()
   for _, code in ipairs({
-    "m('log').new():append('café\\0\\n', 1) m('raft.map').new():set('café', 'é')",
+    "m('log').new():append('café\\0\\n', 1) m('dict').new():set('café', 'é')",
     "local a = m('seen').new({ 1, 2 }) m('seen').new(a:since(1)):merge(a:since(0))",
     "m('json').encode(m('log').new():read('k'))",
     "m('seen').new():add(1, nil) m('tasks'):lock() node:now()",
-    "m('crdt.or_set').new():add(node.id, 'milk') m('crdt.g_counter').new():add('mine', 1)",
+    "m('crdt.or_set').new():add(m('seen').new({ 1 }):values(), 1)",
   }) do
     it(code, function()
       assert.is_nil(error_of(code))
@@ -131,8 +130,8 @@ end)
 
 describe("after a restart without a disk", function()
   for _, class in ipairs({ "g_counter", "pn_counter" }) do
-    it("a " .. class .. " has lost no add that was made under node.id", function()
-      local nodes = start("it:add(node.id, value)", { nodes = 2, latency = 10 },
+    it("a " .. class .. " has lost no add that a peer has heard of", function()
+      local nodes = start("it:add(value)", { nodes = 2, latency = 10 },
         ("it = m('crdt.%s').new() m('crdt.gossip').start(it)"):format(class))
       assert(nodes:ask("n0", { type = "go", value = 10 }))
       nodes:run(5)

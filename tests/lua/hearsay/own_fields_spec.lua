@@ -28,22 +28,17 @@ local OBJECTS = {
   g_set = crdt("g_set", "add", "elements has"),
   or_set = crdt("or_set", "add", "entries has remove seen"),
   lww_register = crdt("lww_register", "set", "content stamp take"),
-  ["a stored replica"] = { names = "logs replica save text",
-    code = "it = m('durable').replica('a.log', m('crdt.g_set').new()) "
-      .. "function use() it:save() end" },
   ["a map"] = { names = [[add apply changes discard disk get has increment keys merge node olds
     on_change put refresh remove renew state store timer touched value]],
-    code = "it = m('crdt.map').new() m('durable').replica('a.log', it) m('crdt.gossip').start(it) "
+    code = "it = m('crdt.map').new() m('crdt.gossip').start(it, { durable = true }) "
       .. "it:on_change(type) function use() it:put('a', 1, { ttl = 9 }) end" },
-  ["a stored map"] = { names = "save sync",
-    code = "it = m('durable').replica('a.log', m('crdt.map').new()) function use() it:save() end" },
   ["a map of Raft"] = { names = "add changes clear get parts set",
-    code = "it = m('raft.map').new() function use() it:set('a', 1) end" },
+    code = "it = m('dict').new() function use() it:set('a', 1) end" },
   ["a Raft group"] = { names = [[cancel change commit commit_to compact election follow follower id
     ids is_leader lead leader leader_id limit log machine on_leader open options quorum read rejoin
     replication requests restore schedule see_term set_leader set_term status sync term time timing
     vote]],
-    code = "it = m('raft').start { apply = type, state = m('raft.map').new() } "
+    code = "it = m('raft').start { apply = type, state = m('dict').new() } "
       .. "it:on_leader(type) function use() it:read() end" },
   ["a detector"] = { names = [[all has_joined known leave listeners metadata on_change on_metadata
     options sent set_metadata state told walk]],

@@ -55,7 +55,7 @@ describe("in a node, this raises at the script's line:", function()
     ['m("errors").define(1000, "mine", { true })'] = "expected only the options definite and text",
     ['m("topology").ring({ n0 = true })'] = "expected a list of ids",
     ['m("topology").total("n0")'] = "expected a list of ids",
-    ['m("topology").neighbors({}, 0)'] = "expected a node's id",
+    ['m("topology").neighbours({}, 0)'] = "expected a node's id",
     ['m("topology").degree({ n0 = "n1" })'] = "expected lists of ids",
     ['m("topology").edges({ n0 = { n1 = true } })'] = "expected lists of ids",
     ['m("topology").diameter({ n0 = { n1 = true } })'] = "expected lists of ids",

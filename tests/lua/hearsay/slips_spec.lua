@@ -85,7 +85,7 @@ describe("a dot in place of a colon", function()
     assert.equal("mine.lua:2: no", try("local M = {} function M.f(self) error('no') end M.f('n0')"))
     assert.equal("no", try([[local M = {}
       function M.f(self) error(require("hearsay.errors").new(11, "no")) end M.f("n0")]]))
-    assert.matches("^add: expected a delta", try("error(select(2, it:add('n0', -1)))"))
+    assert.matches("^add: expected a delta", try("error(select(2, it:add(-1)))"))
   end)
 
   it("is not blamed for another error in a function that gets its object", function()

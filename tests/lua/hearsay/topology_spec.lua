@@ -68,15 +68,15 @@ describe("topology", function()
       ['{"n0":5}'] = {}, ['{"n1":[]}'] = {}, ["5"] = {}, ["null"] = {},
     }) do
       local message = { body = { topology = json.decode(text) } }
-      assert.same(expected, topology.neighbors(message, "n0"), text)
+      assert.same(expected, topology.neighbours(message, "n0"), text)
     end
-    assert.same({}, topology.neighbors({ body = {} }, "n0"))
+    assert.same({}, topology.neighbours({ body = {} }, "n0"))
   end)
 
   it("reads neighbours from the body of a message, or from the topology itself", function()
-    assert.same({ "n2" }, topology.neighbors({ topology = { n1 = { "n2" } } }, "n1"))
-    assert.same({ "n2" }, topology.neighbors({ n1 = { "n2" } }, "n1"))
-    assert.same({}, topology.neighbors(nil, "n1"))
+    assert.same({ "n2" }, topology.neighbours({ topology = { n1 = { "n2" } } }, "n1"))
+    assert.same({ "n2" }, topology.neighbours({ n1 = { "n2" } }, "n1"))
+    assert.same({}, topology.neighbours(nil, "n1"))
   end)
 
   it("makes a star around any hub, and a tree of any width, also by name", function()

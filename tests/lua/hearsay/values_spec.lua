@@ -168,19 +168,10 @@ local CASES = {
     end
     function show() return got end]],
 
-  ["raft.map"] = [[
-    local it = m("raft.map").new()
+  ["dict"] = [[
+    local it = m("dict").new()
     function use() call(it, "set", "k", item()) call(it, "get", "k") spoil(it:parts()()) end
     function show() return it:get("k") end]],
-
-  ["durable.set"] = [[
-    local got = m("seen").new()
-    local store = m("durable").set("set.log", got)
-    function use()
-      local value = item()
-      spoil_meanwhile(value, store.add, store, value)
-    end
-    function show() return got end]],
 
   ["a graph"] = [[
     local given = { n0 = { "n1" }, n1 = { "n0", "n2" }, n2 = { "n1" } }

@@ -130,7 +130,8 @@ describe("the reference", function()
       for class, methods in pairs(description.classes) do
         for method, params in pairs(methods) do
           local where = ("%s %s:%s"):format(name, class, method)
-          assert(params ~= "C" or documented[where], where .. " has no doc comment")
+          local is_private = method:find("^hearsay%.")
+          assert(params ~= "C" or is_private or documented[where], where .. " has no doc comment")
         end
       end
     end
@@ -149,8 +150,6 @@ describe("the reference", function()
         local extra = params[#names + 1]
         if extra == "..." or extra == "surplus" then -- see core/sim/bind/surplus.c
           names[#names + 1] = extra
-        elseif params[#params] == "..." and names[#params] == "replica" then -- see crdt.replica
-          names = lists.append(table.move(names, 1, #params - 1, 1, {}), { "..." })
         end
         assert.same(params, json.array(names), where)
         checked = checked + 1

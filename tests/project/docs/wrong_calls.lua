@@ -14,8 +14,7 @@ local TAKES_ALL = {}
 for name in ([[hearsay.log hearsay.spawn hearsay.claim hearsay.always hearsay.parameters
   hearsay.tasks.run hearsay.tasks.spawn hearsay.testing.isolate hearsay.testing.kill
   hearsay.testing.pause hearsay.testing.resume hearsay.testing.restart Nodes.start
-  hearsay.topology.build sim.base.schema.tuple hearsay.crdt.g_counter.add hearsay.crdt.or_set.add
-  hearsay.crdt.pn_counter.add hearsay.crdt.lww_register.set]]):gmatch("%S+") do
+  hearsay.topology.build sim.base.schema.tuple]]):gmatch("%S+") do
   TAKES_ALL[name] = true
 end
 
@@ -45,7 +44,6 @@ local BEFORE_OPTIONS = {
   ["hearsay.crdt.map.add"] = named_map,
   ["hearsay.crdt.gossip.start"] = function() return new("crdt.g_set") end,
   ["hearsay.durable.keep"] = function() return "file", new("crdt.g_set") end,
-  ["hearsay.durable.replica"] = function() return "file", new("crdt.g_set") end,
   ["hearsay.quorum.ask"] = function() return { "n1" }, { type = "ping" } end,
   ["hearsay.kv.with"] = function() return require("hearsay.kv").lin end,
   ["hearsay.retry.call"] = function() return do_nothing end,

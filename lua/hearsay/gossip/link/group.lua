@@ -1,5 +1,4 @@
---- A group is the state that all links from one call of `link.all` share. This file also registers
---- the handlers of the links' own messages: `link_ack`, `link_compare` and `link_done`.
+--- A group is the state that all links from one call of `link.all` share.
 
 local handover = require "hearsay.gossip.link.handover"
 local node = require "hearsay"
@@ -86,24 +85,14 @@ function groups.send_ack(link, body, got, attempt, must_stop)
     stamp = type(stamp) == "number" and stamp or nil, repair = attempt, must_stop = must_stop })
 end
 
+--- Takes a `link_ack`.
 ---@param msg table
-local function take_ack(msg)
+function groups.take_ack(msg)
   local group = groups.sending[msg.body.kind]
   local link = group and rawget(group.links, msg.src)
   if link and link.kind and msg.body.of == session then
     link:take_ack(msg.body)
   end
-end
-
-local function listen()
-  own.on("link_ack", { kind = "string", session = "integer", of = "integer", got = "natural",
-    size = "natural", stamp = "number?", repair = "integer?", must_stop = "boolean?" }, take_ack)
-  own.on("link_compare", { kind = "string", ranges = "array", patience = "seconds?" }, function(msg)
-    return require("hearsay.gossip.link.receiver").answer_comparison(msg.src, msg.body)
-  end)
-  own.on("link_done", { kind = "string" }, function(msg)
-    require("hearsay.gossip.link.receiver").end_turn(msg.src, msg.body)
-  end)
 end
 
 --- Creates a group from the arguments of `link.all`, which determine its mode. The caller must set
@@ -113,9 +102,6 @@ end
 ---@param whole? hearsay.seen.seen
 ---@return hearsay.gossip.Group
 function groups.new(set, into, whole)
-  if not all[1] then
-    listen()
-  end
   local mode = "two_sets"
   if into == set or whole == set then
     mode, whole = "one_set", set

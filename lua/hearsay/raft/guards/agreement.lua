@@ -328,7 +328,7 @@ function Agreement:run(machine, index, n, operation)
 end
 
 --- Reports the state after all changes of an entry have been applied. If the state is a
---- hearsay.raft.map, it also reports the map's checksum.
+--- hearsay.dict, it also reports the map's checksum.
 ---@param index integer
 ---@param has_reader boolean whether a snapshot or a comparison is reading the state
 function Agreement:end_entry(index, has_reader)

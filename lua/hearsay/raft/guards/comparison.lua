@@ -22,7 +22,7 @@ local MIN_INTERVAL = 20 -- the minimum seconds between two comparisons
 local BYTES_A_SECOND = 100000 -- the average rate of hashing, which takes at most about 1% of a core
 local IDLE_FACTOR = 10 -- the interval is this much longer while the log is idle and all agree
 local STEP_BYTES = 512 << 10 -- bytes to hash between two pauses, the same as for a snapshot
--- If the node stalls while it encodes a part of a raft.map, that part is taken for the cause only
+-- If the node stalls while it encodes a part of a dict, that part is taken for the cause only
 -- if it has more bytes than this.
 local LARGE_PART = 2 << 20
 local PAUSE = 0.001 -- seconds between two steps

@@ -258,7 +258,7 @@ function Rescue:check(machine, writer, goes_on)
   local may_alter = not state.is_map and (not is_own or index == self.first_index)
   ---@type boolean, any
   local ok, has_changed = true, false
-  if may_alter then -- a raft.map never alters what it loads
+  if may_alter then -- a dict never alters what it loads
     ok, has_changed = pcall(differs, log, state, goes_on)
   end
   local must_keep = ok and has_changed == "surely" and writer ~= nil

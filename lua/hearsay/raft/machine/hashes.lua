@@ -46,7 +46,7 @@ function hashes.exact(text)
   return value ~= nil and digest.value(value) or nil
 end
 
---- Hashes a value of a hearsay.raft.map. All tables get the same hash, because hashing a table of
+--- Hashes a value of a hearsay.dict. All tables get the same hash, because hashing a table of
 --- any size on every `set` would be too slow.
 ---@param value any
 ---@return integer

@@ -2,7 +2,7 @@
 -- wrote. The text is converted each time it is loaded, until the next snapshot replaces it.
 --
 -- Version 2 stores the whole snapshot in one line: {"origins":{..},"state":..}. Decoding a large
--- hearsay.raft.map at once would take twice the map's memory, so a map is split into several parts.
+-- hearsay.dict at once would take twice the map's memory, so a map is split into several parts.
 --
 -- Version 2 has no sessions. Instead `origins` maps each server to {floor, applied = {["number"] =
 -- true}}. We treat all of its requests as belonging to session 0.
@@ -115,7 +115,7 @@ end
 --- Opens a snapshot of version 2, and returns its contents in today's form.
 ---@param snapshots raft.Snapshots
 ---@param snapshot raft.Snapshot
----@param is_map boolean whether the script's state is a hearsay.raft.map
+---@param is_map boolean whether the script's state is a hearsay.dict
 ---@return raft.SnapshotHead head
 ---@return fun(): string? next_line returns each part of the state as JSON
 ---@return boolean has_parts

@@ -107,7 +107,7 @@ end
 
 ---@param snapshots raft.Snapshots
 ---@param snapshot raft.Snapshot
----@param is_map boolean whether the script's state is a hearsay.raft.map
+---@param is_map boolean whether the script's state is a hearsay.dict
 ---@return raft.SnapshotHead head
 ---@return fun(): string? next_line returns each part of the state as JSON
 ---@return boolean has_parts

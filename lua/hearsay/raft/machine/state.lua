@@ -9,7 +9,7 @@ local long_json = require "hearsay.internal.long_json"
 local map = require "hearsay.dict"
 local shortage = require "hearsay.raft.machine.shortage"
 
--- A raft.map with fewer bytes than this is always saved as a single part, whatever the order of its
+-- A dict with fewer bytes than this is always saved as a single part, whatever the order of its
 -- keys.
 local ONE_PART = 64 << 10
 local FLOAT_FORMAT = "%.10g" -- leaves out the digits that rounding errors of a long sum can reach
@@ -19,7 +19,7 @@ local MAX_DEPTH = 3 -- how deep `shared_tables` searches in the result of `save`
 ---@field own table The script's state, which has `parts`, `clear` and `add`.
 ---@field load function The script's function that loads a part. Error reports point to it.
 ---@field has_one_part boolean The script gave `save` and `load`, and no `state`.
----@field is_map boolean The script's state is a hearsay.raft.map.
+---@field is_map boolean The script's state is a hearsay.dict.
 local State = {}
 State.__index = State
 

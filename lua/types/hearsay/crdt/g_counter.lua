@@ -31,7 +31,7 @@ local a_g_counter = {}
 ---Counts up.
 ---
 ---Raises error 12 (malformed-request) for any other delta. In a handler, that becomes the reply
----@param replica? string see hearsay.crdt; a node leaves it out
+---@param replica? string only before init and in plain Lua
 ---@param delta integer from 0
 ---@return table|nil # a state with only this replica, which is all that others need to merge
 ---@return hearsay.errors.err|nil # abort if the sum would not fit 64 bits. Nothing is changed

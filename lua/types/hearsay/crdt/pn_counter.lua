@@ -26,7 +26,7 @@ local a_pn_counter = {}
 ---Counts up or down.
 ---
 ---Raises error 12 (malformed-request) for any other delta. In a handler, that becomes the reply
----@param replica? string see hearsay.crdt; a node leaves it out
+---@param replica? string only before init and in plain Lua
 ---@param delta integer
 ---@return table|nil # a state with only this change, which is all that others need to merge
 ---@return hearsay.errors.err|nil # abort if all that was ever added, or taken away, would not fit 64 bits. Nothing is changed

@@ -11,7 +11,7 @@ describe("a map in a cluster", function()
 
   local function start(options, is_durable)
     options.nodes, options.strict = options.nodes or 3, true
-    options.args, options.latency = { is_durable and "durable" or nil }, options.latency or 10
+    options.disk, options.latency = is_durable, options.latency or 10
     nodes = limits_lab.start(limits_lab.FEW_INSTRUCTIONS, "tests/lua/fixtures/map.lua", options)
     nodes:run(2)
   end
@@ -368,7 +368,7 @@ describe("a map in a cluster", function()
           nodes:run(0.025)
         end
         assert.same({ "later", "load", "stays" }, call("n2", "keys"))
-        assert.matches('"map" in hearsay.store is an old copy', nodes:log("n2"))
+        assert.matches('"state" in hearsay.store is an old copy', nodes:log("n2"))
         assert.equal("", nodes:log("n1"))
         nodes:restart("n2")
         assert.same({ "later", "load", "stays" }, call("n2", "keys"))
@@ -402,7 +402,7 @@ describe("a map in a cluster", function()
 
   it("invariant 8: stores, loads and sends more than one text can hold #slow", function()
     nodes = limits_lab.start({ "--max-instructions", "20000", "--max-line", "100000" },
-      "tests/lua/fixtures/map.lua", { nodes = 2, args = { "durable" }, strict = true })
+      "tests/lua/fixtures/map.lua", { nodes = 2, disk = true, strict = true })
     for round = 1, 3 do
       assert(nodes:ask("n0", { type = "fill", count = 3000, value = ("x"):rep(100) .. round }))
       nodes:run(1)

@@ -9,7 +9,6 @@ local TYPES = {
   pn_counter = { "crdt.pn_counter", "it:add(i % 2 == 0 and -1 or 1 << 20)",
     "(it:value() + 9999 >> 20) + (-it:value() & 0xfffff)" },
   or_set = { "crdt.or_set", "it:add(i)", "#it:value()" },
-  ["or_set under node.id"] = { "crdt.or_set", "it:add(node.id, i)", "#it:value()" },
   map = { "crdt.map", "it:add('set', i)", "#it:get('set')" },
   ["map of counters"] = { "crdt.map", "it:increment('count')", "it:get('count')" },
   version_vector = { "clock.version_vector", "it:advance()", "sum(it:values())" },

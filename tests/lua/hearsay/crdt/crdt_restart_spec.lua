@@ -6,12 +6,10 @@ local testing = require "hearsay.testing"
 local SCRIPT = [[
 local node = require "hearsay"
 local object = require("hearsay.crdt.%s").new()
-local store = %s and require("hearsay.durable").replica("state.log", object)
 require("hearsay.crdt.gossip").start(object, { window = 1 })
 node.on("change", function(msg)
   local value = msg.body.value
   object:%s
-  if store then store:save() end
   return { type = "change_ok" }
 end)
 node.on("read", function() return { type = "read_ok", value = object:value() } end)
@@ -44,8 +42,8 @@ describe("after a restart,", function()
 
   local function start(type, call, options)
     options = options or {}
-    local path = sh:write("node.lua", SCRIPT:format(type, options.sync_time ~= nil, call))
-    options.nodes = 3
+    local path = sh:write("node.lua", SCRIPT:format(type, call))
+    options.nodes, options.disk = 3, options.sync_time ~= nil
     return testing.start(path, options)
   end
 
@@ -87,7 +85,7 @@ describe("after a restart,", function()
   end)
 
   for _, case in ipairs({
-    { "or_set", "add(value)", { 1, 2 } }, { "or_set", "add(node.id, value)", { 1, 2 } },
+    { "or_set", "add(value)", { 1, 2 } },
     { "g_counter", "add(value)", 3 }, { "pn_counter", "add(-value)", -3 },
   }) do
     it(("%s:%s has the changes of both lives"):format(case[1], case[2]), function()
@@ -120,7 +118,7 @@ describe("after a restart,", function()
   end)
 
   it("a stored or_set is about 20 bytes longer, but only if the new life adds", function()
-    local nodes = start("or_set", "add(node.id, value)", { sync_time = 1 })
+    local nodes = start("or_set", "add(value)", { sync_time = 1 })
     local function bytes_after(restarts, adds)
       for _ = 1, restarts do
         nodes:restart("n0")
@@ -139,15 +137,14 @@ describe("after a restart,", function()
     local nodes = testing.start(sh:write("post.lua", [[
       local node, likes = require "hearsay", require("hearsay.crdt.g_counter").new()
       local vector = require("hearsay.clock.version_vector").new()
-      local store = require("hearsay.durable").replica("post.log", {
+      require("hearsay.durable").keep("post", {
         state = function() return { likes:state(), vector:state() } end,
         merge = function(_, state) vector:merge(state[2]) return likes:merge(state[1]) end })
       node.on("like", function()
-        likes:add(node.id, 1)
+        likes:add(1)
         vector:advance(node.id)
-        store:save()
         return { type = "like_ok", counts = { likes:value(), vector:get(node.id) } }
-      end)]]))
+      end)]]), { disk = true })
     assert(nodes:ask("n0", { type = "like" }))
     nodes:restart("n0")
     assert.same({ 2, 2 }, nodes:ask("n0", { type = "like" }).counts)
@@ -155,8 +152,8 @@ describe("after a restart,", function()
   end)
 
   for _, type in ipairs({ "g_counter", "pn_counter" }) do
-    it("a stored " .. type .. " under node.id keeps its counts, without a warning", function()
-      local nodes = start(type, "add(node.id, value)", { sync_time = 5 })
+    it("a stored " .. type .. " keeps its counts, without a warning", function()
+      local nodes = start(type, "add(value)", { sync_time = 5 })
       assert(nodes:ask("n0", { type = "change", value = 1 }))
       nodes:restart("n0")
       assert(nodes:ask("n0", { type = "change", value = 2 }))
@@ -166,21 +163,7 @@ describe("after a restart,", function()
   end
 end)
 
-it("a script that adds under node.id cannot look for its share under that name", function()
-  local nodes = testing.start([[
-    local node, total = require "hearsay", require("hearsay.crdt.g_counter").new()
-    node.on("add", function() return { type = "add_ok", delta = total:add(node.id, 1) } end)
-    node.on("share", function(msg)
-      return { type = "share_ok", share = total:state()[msg.body.of], all = total:state() }
-    end)]], { strict = false })
-  assert(nodes:ask("n0", { type = "share", of = "n0" }))
-  local delta = assert(nodes:ask("n0", { type = "add" })).delta
-  assert.same(delta, assert(nodes:ask("n0", { type = "share", of = "n1" })).all)
-  assert.matches(":4: a counter's state has no count under node.id",
-    select(2, nodes:ask("n0", { type = "share", of = "n0" })).text)
-end)
-
 it("outside a node, a change needs the name of its replica", function()
   assert.error_matches(function() require("hearsay.crdt.or_set").new():add("milk") end,
-    "expected a replica's id.*After init, a node may leave out the id")
+    "expected a replica's id.*Only after init")
 end)

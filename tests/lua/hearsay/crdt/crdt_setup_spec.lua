@@ -11,11 +11,10 @@ local seen = require("hearsay.seen").new()
 
 describe("the setup of a replica", function()
   local function start(text)
-    return testing.start(HEAD .. text, { strict = false })
+    return testing.start(HEAD .. text, { strict = false, disk = true })
   end
 
-  for _, call in ipairs({ "gossip.start(map)", "gossip.start(counter)", 'durable.set("log", seen)',
-    'durable.replica("log", map)', 'durable.replica("log", counter)',
+  for _, call in ipairs({ "gossip.start(map)", "gossip.start(counter)", 'durable.keep("it", seen)',
     'require("hearsay.swim").start()', 'require("hearsay.gossip").start({ policy = "flood" })',
     'require("hearsay.gossip").graph("line")', "node.on_init(function() end)",
     'require("hearsay.membership").start()' }) do
@@ -26,29 +25,15 @@ describe("the setup of a replica", function()
     end)
   end
 
-  for make, use in pairs({ ['durable.replica("log", map)'] = "disk:save()",
-    ['durable.replica("log", counter)'] = "disk:save()",
-    ['durable.set("log", seen)'] = "disk:add(1)" }) do
-    it("says why " .. make .. " cannot be used yet", function()
-      local text = ("local disk node.on_init(function() %s end) disk = %s"):format(use, make)
-      assert.error_matches(function() start(text) end, "its file is not open. Call hearsay.durable")
-    end)
-  end
-
   it("refuses to share a map whose writers would all have one name", function()
     assert.error_matches(function()
       start('gossip.start(require("hearsay.crdt.map").new({ replica = "shop" }))')
     end, "gossip.start: expected a map without the option replica")
   end)
 
-  it("refuses a second file for a map at once, and not at the next restart", function()
+  it("refuses a second name for a map at once, and not at the next restart", function()
     assert.error_matches(function()
-      start('durable.replica("a", map) durable.replica("b", map)')
+      start('durable.keep("a", map) durable.keep("b", map)')
     end, "this object is stored as")
-  end)
-
-  it("names the function that stores a CRDT", function()
-    assert.error_matches(function() start('durable.set("log", counter)') end,
-      "durable.replica stores a CRDT")
   end)
 end)

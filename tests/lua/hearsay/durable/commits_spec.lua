@@ -184,19 +184,6 @@ describe("the store", function()
     nodes:restart("n0")
     assert.same({ 0, 2 }, lab.ask(nodes, "read"))
   end)
-
-  it("leaves a class with gate = false out of the commits of others", function()
-    local nodes = lab.start(SET .. [[local calls = 0
-      durable.replica("large", { state = function() calls = calls + 1 return 0 / 0 end,
-        merge = function() end }, { gate = false })
-      on("add", function(body) values:add(body.n) return calls end)]])
-    for n = 1, 20 do
-      assert.equal(0, lab.ask(nodes, "add", { n = n }))
-    end
-    nodes:run(1)
-    lab.ask(nodes, "add", { n = 21 })
-    assert.matches("cannot store large", nodes:log("n0"))
-  end)
 end)
 
 describe("a disk that fills up", function()

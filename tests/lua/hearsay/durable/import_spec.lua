@@ -27,12 +27,11 @@ local KEEP = [[
   local set, total = durable.keep("set", seen.new()), durable.keep("total", crdt.g_counter.new())
   local open = durable.keep("open", crdt.or_set.new())
   local map = durable.keep("carts", crdt.map.new(), { was = "map" })]] .. USE
-local AS_BEFORE = [[
-  local set, total, open, map = seen.new(), crdt.g_counter.new(), crdt.or_set.new(), crdt.map.new()
-  durable.set("set.log", set)
-  durable.replica("total.log", total)
-  durable.replica("open.log", open)
-  durable.replica("map.log", map)]] .. USE
+local BY_FILE_NAMES = [[
+  local set = durable.keep("set.log", seen.new())
+  local total = durable.keep("total.log", crdt.g_counter.new())
+  local open, map = durable.keep("open.log", crdt.or_set.new()), crdt.map.new()
+  require("hearsay.crdt.gossip").start(map, { name = "map" })]] .. USE
 local IMPORTED, CHANGED = { 3, 5, 1, 7 }, { 4, 6, 2, 4 }
 
 it("the search for those files creates nothing, not even the target of a link", function()
@@ -82,10 +81,28 @@ describe("the files of release 0.18.0", function()
     end
   end)
 
-  it("are refused whatever their names end in", function()
-    local nodes = lab.start('durable.keep("set", seen.new())')
-    assert.matches("set.db has an object of release 0.18.0",
-      lab.boot(nodes, { ["set.db"] = files["set.log"] }))
+  for _, name in ipairs({ "set.db", "user.logins", "user.log.2", "pages" }) do
+    it("are imported or refused under the name " .. name, function()
+      local old = { [name] = files["set.log"] }
+      assert.matches(name .. " has an object of release 0.18.0",
+        lab.boot(lab.start('durable.keep("other", seen.new())'), old), 1, true)
+      local nodes = lab.start(([[local set = durable.keep(%q, seen.new())
+        on("read", function() return #set end)]]):format(name))
+      assert.is_nil(lab.boot(nodes, old))
+      assert.equal(3, lab.ask(nodes, "read"))
+    end)
+  end
+
+  it("are not taken from a later log that has the name of an object", function()
+    local nodes = lab.start([[local set = durable.keep("pages", seen.new())
+      on("write", function()
+        local own <close> = assert(require("hearsay.log").open("pages"))
+        return { own:append("data", { 1 }), #set }
+      end)]])
+    assert.same({ 0, 0 }, lab.ask(nodes, "write"))
+    nodes:run(1)
+    nodes:restart("n0")
+    assert.same({ 1, 0 }, lab.ask(nodes, "write"))
   end)
 
   it("are found by `was` after such a refusal, and beside a backup", function()
@@ -140,7 +157,7 @@ describe("the files of release 0.18.0", function()
     assert.equal(3, lab.ask(nodes, "read"))
   end)
 
-  for name, script in pairs({ ["durable.keep"] = KEEP, ["their own script"] = AS_BEFORE }) do
+  for name, script in pairs({ ["durable.keep"] = KEEP, ["the files' names"] = BY_FILE_NAMES }) do
     it("are imported once by " .. name, function()
       local nodes = lab.start(script)
       assert.is_nil(lab.boot(nodes, files))
@@ -193,5 +210,41 @@ describe("the files of release 0.18.0", function()
   it("are not ignored with durable=false", function()
     assert.matches("stored data in set.log, but `durable` is off",
       lab.boot(lab.start(KEEP, { args = { durable = false } }), files))
+  end)
+end)
+
+describe("a map's file of release 0.18.0", function()
+  local RECORD = '{"format":1,"wall":9,"expired":[],"forgotten":[],'
+    .. '"delta":[true,["n0@a",0,1,[1,"k",1,"7",5,false],[0,1]]]}'
+  local FIRST, SECOND = { 0, #RECORD, RECORD:sub(1, 19) }, { 19, #RECORD, RECORD:sub(20) }
+
+  -- Starts a map on a file with these entries, by their offsets. Returns as lab.deploy.
+  local function deploy(entries)
+    local old = lab.start([[on("insert", function(body)
+      local file <close> = assert(require("hearsay.log").open("map.log"))
+      file:insert("data", body.offset, body.entry)
+    end)]])
+    for offset, entry in pairs(entries) do
+      lab.ask(old, "insert", { offset = offset - 1, entry = entry })
+    end
+    return lab.deploy(old, [[local map = durable.keep("map", crdt.map.new())
+      on("read", function() return map:value() end)]])
+  end
+
+  it("has long records in parts, of which a crash may have cut one", function()
+    assert.same({ k = 7 }, lab.ask(deploy({ { 0, 500, '{"format":' }, FIRST, SECOND }), "read"))
+  end)
+
+  it("is refused with a remedy if it lacks a part of a record", function()
+    for _, entries in ipairs({ { FIRST, { 20, #RECORD, RECORD:sub(21) } },
+      { FIRST, [3] = SECOND } }) do
+      assert.matches("map.log lacks a part .* Move the file away", (select(2, deploy(entries))))
+    end
+  end)
+
+  it("is refused if its entries are no parts of records", function()
+    for _, entry in ipairs({ 5, { "x", 1, "x" }, { 0, "x", "x" }, { 0, 1, 5 } }) do
+      assert.matches("has the state of another type than a map", (select(2, deploy({ entry }))))
+    end
   end)
 end)

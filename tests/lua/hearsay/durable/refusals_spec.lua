@@ -35,17 +35,6 @@ for _, disk in ipairs({ true, false }) do
   end)
 end
 
-it("a class with gate = false fails only its own save", function()
-  local nodes = lab.start([[local own = { n = 0, merge = function() end }
-    function own:state() return { n = self.n } end
-    local disk = durable.replica("own", own, { gate = false })
-    local values = durable.keep("values", seen.new())
-    on("spoil", function() own.n = 0 / 0 disk:save() end)
-    on("add", function() return values:add(1) end)]])
-  assert.equal(13, select(2, nodes:ask("n0", { type = "spoil" })).code)
-  assert.is_true(lab.ask(nodes, "add"))
-end)
-
 it("a request that has changed a class of the script is not cut in half by a full memory",
   function()
     local nodes = limits_lab.start({ "--max-memory", "4000000" }, lab.script([[

@@ -170,7 +170,7 @@ describe("gossip.start", function()
       ["window = 1"] = "expected a policy (flood, push, batch, plumtree, hub, direct, push_pull, "
         .. "anti_entropy, rumor, gossipsub), not nil",
       ['policy = "hub", widow = 1'] = "unknown option widow; known are durable, hurry, margin, "
-        .. "policy, retry, timeout, topology, window",
+        .. "name, policy, retry, timeout, topology, window",
       ['policy = "batch", jitter = 1'] = "jitter must be a number from 0 and below 1, got 1",
       ['policy = "hub", window = 0'] = "window must be a number above 0, got 0",
     }) do

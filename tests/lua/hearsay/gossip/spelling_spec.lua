@@ -66,9 +66,3 @@ describe("a user's policy", function()
       REFUSAL)
   end)
 end)
-
-it("hearsay.topology has both spellings of its function", function()
-  local topology = require "hearsay.topology"
-  assert.same({ "n1" }, topology.neighbors({ n0 = { "n1" } }, "n0"))
-  assert.same({ "n1" }, topology.neighbours({ n0 = { "n1" } }, "n0"))
-end)

@@ -84,7 +84,7 @@ local function start_with(body, save_and_load, strict)
   table.insert(files, path)
   file:write(([[
     local node, errors, state = require "hearsay", require "hearsay.errors", {}
-    local values, shared, group = require("hearsay.raft.map").new(), {}, nil
+    local values, shared, group = require("hearsay.dict").new(), {}, nil
     group = require("hearsay.raft").start {
       apply = function(op) if op ~= "nothing" then %s end end, %s
     }

@@ -1,8 +1,8 @@
 -- #slow
--- Large states: hearsay.raft.map, snapshots in the background, and states beyond the longest line.
+-- Large states: hearsay.dict, snapshots in the background, and states beyond the longest line.
 
 local json = require "hearsay.json"
-local map = require "hearsay.raft.map"
+local map = require "hearsay.dict"
 local shell = dofile("tests/helpers/shell.lua")
 local testing = require "hearsay.testing"
 

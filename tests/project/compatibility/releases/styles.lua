@@ -1,4 +1,5 @@
 -- Programs in other people's styles behave as they did in the release that they were written for.
+-- Where the changelog has an upgrade step for a program, the program has taken that step.
 --
 -- styles/programs has the programs, and styles/play.lua describes the steps in their headers. What
 -- they did in that release is in styles/outcomes.txt. After you add a program, record it with the

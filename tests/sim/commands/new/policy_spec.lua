@@ -59,8 +59,8 @@ describe("a policy of one's own", function()
 
   it("lists all options after a typo, also those that the policy never gets", function()
     sh:write("typo.lua", (sh:read("my_policy_node.lua"):gsub("topology = ", "toplogy = ")))
-    assert.matches("unknown option toplogy; known are durable, fanout, policy, retry, topology, "
-      .. "window\n", test("typo.lua").err)
+    assert.matches("unknown option toplogy; known are durable, fanout, name, policy, retry, "
+      .. "topology, window\n", test("typo.lua").err)
   end)
 
   it("is a module, a file or a table, in the simulator and from another folder", function()

@@ -184,8 +184,7 @@ plant("k05 stalls after an error", "challenges/kafka_5b.lua",
 local CART, REGISTRY = "challenges/examples/cart.lua", "challenges/examples/registry.lua"
 
 plant("s01 the cart answers before its sync", CART .. " -w challenges/examples/cart_workload.lua",
-  { CART, 'durable.keep("carts", map.new())',
-    'map.new() durable.replica("carts", carts, { gate = false })' })
+  { "lua/hearsay/durable/shelf.lua", "gate.change()", "gate.news()" })
 
 plant("s02 the registry ignores a renewal",
   REGISTRY .. " -w challenges/examples/registry_workload.lua",

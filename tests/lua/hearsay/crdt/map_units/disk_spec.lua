@@ -73,28 +73,10 @@ describe("a map's log", function()
     refuses(log_of((FORMAT_1[1]:gsub("true", "1"))), "has a change of a map that does not fit")
     refuses(log_of('{"format":3}'), "has a map in a newer format")
     refuses(log_of("5"), "has a map in a newer format")
-    for _, entry in ipairs({ 5, { "x", 1, "x" }, { 0, "x", "x" }, { 0, 1, 5 } }) do
-      local stored = log.new()
-      stored:append("data", entry)
-      refuses(stored, "has the state of another type than a map")
-    end
   end)
 
-  it("invariant 8: names the remedy if a salvage has dropped a record, or a part of one", function()
+  it("invariant 8: names the remedy if a salvage has dropped a record", function()
     refuses(log_of(FORMAT_1[2]), "has a change .* Move the file away")
-    local stored, text = log.new(), FORMAT_1[1]
-    stored:append("data", { 0, #text, text:sub(1, 19) })
-    stored:append("data", { 20, #text, text:sub(21) }) -- together they are still JSON
-    refuses(stored, "lacks a part .* Move the file away")
-  end)
-
-  it("invariant 1: ignores a record that a crash has cut, and joins a long one", function()
-    local stored = log.new()
-    stored:append("data", { 0, 500, '{"format":' })
-    local text = FORMAT_1[1]
-    stored:append("data", { 0, #text, text:sub(1, 19) })
-    stored:append("data", { 19, #text, text:sub(20) })
-    assert.same({ k = 1, n = 4, s = { 7 } }, lab.start({ stored = stored }).map:value())
   end)
 
   it("invariant 8: has a few large values in chunks, and a later small one without", function()
@@ -107,13 +89,6 @@ describe("a map's log", function()
     assert.same({ 4, 17 }, { count(host, "cells"), #restart(host).map:keys() })
   end)
 
-  it("invariant 8: fails the init if an entry of a map's own file is missing", function()
-    start()
-    local with_gap = { start = function() return 0 end, last = function() return 1 end,
-      entries = function() return {} end }
-    assert.error_matches(lab.module("map.log").old_records(with_gap, "map.log"), "lacks a part")
-  end)
-
   it("takes its chunks along when a record is copied, and refuses if one is missing", function()
     local host, copies = start(), log.new()
     local map_log = lab.module("map.log")
@@ -123,7 +98,7 @@ describe("a map's log", function()
     host.replica:save()
     local piece = json.encode(last_record(host))
     copies:append("cells", "an earlier chunk")
-    local copy = map_log.copy_record(piece, source, copies, "cells")
+    local copy = host.map.disk:copy_piece(piece, source, copies)
     assert.same({ 1, 2, 3, 4 }, json.decode(copy).chunks)
     copies:append("data", { 0, #copy, copy })
     assert.same(host.map:value(), lab.start({ stored = copies }).map:value())
@@ -135,7 +110,7 @@ describe("a map's log", function()
   it("commits what comes unannounced to a shared map, and nothing while that is idle", function()
     local host, commits = lab.start({ is_durable = true, nodes = 2 }), 0
     local store = host.modules["hearsay.durable.store"]
-    function store.save() return true end -- the sender calls it before each offer
+    function host.map.disk.sync() return true end -- the sender calls it before each offer
     local commit = store.commit
     function store.commit()
       commits = commits + 1
@@ -216,7 +191,7 @@ describe("a map's log", function()
   it("names the cause of a wrong use", function()
     local host = lab.prepare({ is_durable = true })
     host.map:put("k", 1)
-    assert.error_matches(function() lab.init(host) end, "call it before")
+    assert.error_matches(function() lab.init(host) end, "must be empty until it is loaded")
   end)
 
   it("reports no entry that has expired while the node was down", function()
@@ -233,7 +208,7 @@ describe("a map's log", function()
     host = lab.prepare({ stored = host.disk.stored })
     function host.calls.next_slice() slices = slices + 1 end
     lab.init(host)
-    assert.same({ 1, 1, 3 }, { count(host), count(host, "cells"), slices })
+    assert.same({ 1, 1, 2 }, { count(host), count(host, "cells"), slices })
   end)
 end)
 

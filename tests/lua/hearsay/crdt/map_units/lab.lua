@@ -33,7 +33,7 @@ local function new_transfers(host, name, receive)
 end
 
 -- Stands for the node's store and its gate, which commit and sync once a turn. The records go into
--- `host.disk` as they were in a map's own file. tests/lua/hearsay/durable has the real store.
+-- `host.disk`, one in each entry. tests/lua/hearsay/durable has the real store.
 local function store_map(host)
   local disk, gate, has_news = host.disk, {}, false
   local store = { file = { logs = disk } }
@@ -41,8 +41,8 @@ local function store_map(host)
   function gate.has_room() return true end
   gate.change = gate.news
   host.modules["hearsay.gate"], host.modules["hearsay.durable.store"] = gate, store
-  local shelf = environment.require("hearsay.durable.shelf").new("map.log", true)
-  local form = lab.module("map.disk").new(shelf, host.map)
+  local shelf = environment.require("hearsay.durable.shelf").new("map")
+  local form = host.map["hearsay.form"](host.map, shelf)
   form.chunks_key = "cells"
 
   function store.file.next_offset(_, key) return (disk:last(key) or -1) + 1 end
@@ -58,20 +58,19 @@ local function store_map(host)
     end
     shelf.queue, shelf.is_replacing = {}, false
   end
-  function store.save()
-    store.commit()
-    return disk:sync()
-  end
 
   host.node.on_init(function()
-    local source = { name = "map.log", logs = disk, chunks = "cells",
-      pieces = disk:last("data") and lab.module("map.log").old_records(disk, "map.log")
-        or function() end }
+    local entries, place = disk:entries("data"), 0
+    local source = { name = "map.log", logs = disk, chunks = "cells" }
+    function source.pieces()
+      place = place + 1
+      return entries[place] and entries[place][2][3]
+    end
     form:load(source)
     host.is_cut_short = source.is_cut_short
     host.node.every(lab.TURN, function() return has_news and store.commit() end)
   end)
-  return { save = function() assert(store.save()) end }
+  return { save = function() assert(form:sync()) end }
 end
 
 -- The memory is full while `host.is_memory_full` is set. `host.effects` counts the changes.

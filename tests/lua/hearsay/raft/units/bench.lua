@@ -47,7 +47,7 @@ end
 -- Settings for `start`.
 bench.CHECKED = { before = function(host) host.node.is_checked = true end }
 bench.MAP = { before = function(host, options)
-  options.state = host:require("hearsay.raft.map").new()
+  options.state = host:require("hearsay.dict").new()
 end }
 bench.NEW_DISK = { before = function(host) host.cluster.is_first_start = false end }
 

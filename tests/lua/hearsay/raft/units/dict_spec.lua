@@ -33,11 +33,20 @@ before_each(function()
   intake = { check_memory = noting("memory"), note_effect = noting("effect"),
     check_depth = noting("depth") }
   host.modules["hearsay.internal.intake"] = intake
-  host.modules["hearsay.crdt.replica"] = { shelves = shelves, note_change = noting("change", form) }
+  host.modules["hearsay.durable.registry"] = { shelves = shelves,
+    note_change = noting("change", form) }
+  host.modules["hearsay.durable.dict"] = function(...) return { ... } end
   dict = host:require("hearsay.dict")
 end)
 
 describe("a dict", function()
+  it("gives the store its form", function()
+    local map = dict.new()
+    local given = map["hearsay.form"](map, "shelf")
+    assert.equal(map, given[1])
+    assert.equal("shelf", given[2])
+  end)
+
   it("takes a method as a field, but no data", function()
     local map = dict.new()
     map.show = print

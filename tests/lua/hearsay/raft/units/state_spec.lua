@@ -7,6 +7,10 @@ local function module(name)
   return bench.host():require("hearsay.raft." .. name)
 end
 
+local function new_dict()
+  return bench.host():require("hearsay.dict").new()
+end
+
 describe("Raft's sessions", function()
   local function apply(all, term, session, number, floor)
     return all:apply(term, "n1", session, number, floor or 1)
@@ -132,7 +136,7 @@ describe("Raft's map", function()
   end
 
   it("gives its parts as they were, while it is changed", function()
-    local map = module("map").new()
+    local map = new_dict()
     map:add({ a = 1, b = 2, c = 3 })
     map:_track_checksum()
     local parts = map:parts()
@@ -151,7 +155,7 @@ describe("Raft's map", function()
   end)
 
   it("gives each of several iterators the map as it was at its own start", function()
-    local map, readers = module("map").new(), {}
+    local map, readers = new_dict(), {}
     for i = 1, 3 do
       map:add({ a = 0, ["k" .. i] = true })
       map:set("a", i)
@@ -168,7 +172,7 @@ describe("Raft's map", function()
   end)
 
   it("keeps only one old value of a key for an iterator that is left unfinished", function()
-    local map, values = module("map").new(), setmetatable({}, { __mode = "v" })
+    local map, values = new_dict(), setmetatable({}, { __mode = "v" })
     map:set("a", 0)
     local first, second = map:parts(), map:parts()
     contents(second)
@@ -186,7 +190,7 @@ describe("Raft's map", function()
   end)
 
   it("keeps and returns copies, and its checksum covers the values themselves", function()
-    local map, value = module("map").new(), { list = { 1 } }
+    local map, value = new_dict(), { list = { 1 } }
     local set = require("hearsay.seen").new()
     set:add(1)
     map:add({ a = value, set = set })
@@ -194,7 +198,7 @@ describe("Raft's map", function()
     set:add(2)
     assert.same({ { list = { 1 } }, { 1 } }, { map:get("a"), map:get("set") })
     local function checksum(item)
-      local other = module("map").new()
+      local other = new_dict()
       other:_track_checksum()
       other:set("a", item)
       return other["hearsay.checksum"]
@@ -203,7 +207,7 @@ describe("Raft's map", function()
   end)
 
   it("has parts of a bounded size, and can be cleared", function()
-    local map, big = module("map").new(), ("x"):rep(128 << 10)
+    local map, big = new_dict(), ("x"):rep(128 << 10)
     map:add({ a = big, b = big })
     map:_track_checksum()
     assert.equal(2, select(2, contents(map:parts())))
@@ -212,7 +216,7 @@ describe("Raft's map", function()
   end)
 
   it("is split once after enough new keys, also while it is read", function()
-    local map = module("map").new()
+    local map = new_dict()
     map["hearsay.room"] = 2
     map:add({ a = 1, b = 2 })
     map:set("a", 1)
@@ -229,7 +233,7 @@ describe("Raft's map", function()
   end)
 
   it("keeps the changes that were made during an abandoned snapshot", function()
-    local map = module("map").new()
+    local map = new_dict()
     map:parts()
     map:set("a", 1)
     assert.same({ a = 1 }, (contents(map:parts())))
@@ -295,7 +299,7 @@ describe("the text of Raft's state", function()
   it("has an exact hash of a map of one small part, and none of other states", function()
     local host = bench.host()
     local states = host:require("hearsay.raft.machine.state")
-    local state = states.new({ state = host:require("hearsay.raft.map").new() })
+    local state = states.new({ state = host:require("hearsay.dict").new() })
     assert.equal(0, (state:exact_digest({ "{}" })))
     for _, lines in ipairs({ {}, { "{}", "{}" }, { (" "):rep(64 << 10) } }) do
       assert.is_nil(state:exact_digest(lines))
@@ -342,7 +346,7 @@ describe("Raft's hashes", function()
     local states = host:require("hearsay.raft.machine.state")
     local own = states.new({ state = {} })
     assert.equal(own:hash('[["a","b"],[1,2]]'), own:hash('[["b"],[2]]') + own:hash('[["a"],[1]]'))
-    for _, options in ipairs({ {}, { state = host:require("hearsay.raft.map").new() } }) do
+    for _, options in ipairs({ {}, { state = host:require("hearsay.dict").new() } }) do
       own = states.new(options)
       assert.equal(own:hash('{"a":[1],"b":2}'), own:hash('{"b":2}') + own:hash('{"a":[1]}'))
       assert.are_not.equal(own:hash("[[1,2],[3,4]]"), own:hash("[[1,4],[3,2]]"))

@@ -1,12 +1,11 @@
 -- Shares a replicated data type. Each type says how an add changes it, and how many adds it has.
 
 local crdt = require "hearsay.crdt"
-local durable = require "hearsay.durable"
 local gossip = require "hearsay.crdt.gossip"
 local json = require "hearsay.json"
 local node = require "hearsay"
 
-local parameters = node.parameters({ type = "g_set", durable = false }, ...)
+local parameters = node.parameters({ type = "g_set" }, ...)
 local replica = crdt[parameters.type].new()
 
 local TYPES = {
@@ -59,22 +58,10 @@ local TYPES = {
 }
 local its = TYPES[parameters.type]
 
-local add = its.add
-if parameters.durable and parameters.type == "g_set" then
-  local store = durable.set("set.log", replica.elements)
-  function add(_, text) store:add(text) end
-elseif parameters.durable then
-  local store = durable.replica("replica.log", replica)
-  function add(serial, text)
-    its.add(serial, text)
-    store:save()
-  end
-end
-
 gossip.start(replica, parameters.type == "map" and {} or { window = 0.3 })
 
 node.on("add", function(msg)
-  add(msg.body.serial, msg.body.text)
+  its.add(msg.body.serial, msg.body.text)
   return { type = "add_ok" }
 end)
 

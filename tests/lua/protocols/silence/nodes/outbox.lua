@@ -5,10 +5,9 @@ local node = require "hearsay"
 local outbox = require "hearsay.outbox"
 local seen = require "hearsay.seen"
 
-local parameters = node.parameters({ snapshot = false, durable = false }, ...)
+local parameters = node.parameters({ snapshot = false }, ...)
 
-local values = seen.new()
-local store = parameters.durable and durable.set("values.log", values) or values
+local values = durable.keep("values", seen.new())
 
 local box = outbox.start {
   name = "texts",
@@ -17,7 +16,7 @@ local box = outbox.start {
 }
 
 node.on("add", function(msg)
-  store:add(msg.body.text)
+  values:add(msg.body.text)
   box:add(msg.body.text)
   return { type = "add_ok" }
 end)

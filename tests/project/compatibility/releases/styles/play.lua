@@ -4,7 +4,7 @@
 --
 -- The lines of a program that begin with `--:` are its steps:
 --
---     nodes 3               starts a simulated cluster of the program
+--     nodes 3 [disk]        starts a simulated cluster of the program
 --     n0 TYPE [FIELDS]      sends that node a request, and prints the reply; FIELDS is JSON
 --     run SECONDS, heal, isolate ID, restart ID..
 --     stored NAME           prints the entries of that log on each node's disk
@@ -59,8 +59,9 @@ end
 
 local STEPS = {}
 
-function STEPS.nodes(play, count)
-  play.nodes = testing.start(play.program, { nodes = tonumber(count), latency = 5, strict = false })
+function STEPS.nodes(play, words)
+  play.nodes = testing.start(play.program, { nodes = tonumber(words:match("%d+")), latency = 5,
+    strict = false, disk = words:find("disk") and true })
 end
 
 function STEPS.run(play, seconds)

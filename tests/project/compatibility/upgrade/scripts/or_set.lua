@@ -3,13 +3,11 @@ local gossip = require "hearsay.crdt.gossip"
 local node = require "hearsay"
 local or_set = require "hearsay.crdt.or_set"
 
-local set = or_set.new()
-local store = require("hearsay.durable").replica("set.log", set)
+local set = require("hearsay.durable").keep("set", or_set.new())
 gossip.start(set, { window = 0.1 })
 
 node.on("add", function(msg)
   set:add(msg.body.element)
-  store:save()
   return { type = "add_ok" }
 end)
 

@@ -20,11 +20,11 @@ gossip.start({
   end,
 }, { name = "post" })
 node.on("like", function()
-  likes:add(node.id, 1)
+  likes:add(1)
   return { type = "like_ok" }
 end)
 node.on("title", function(msg)
-  title:set(node.id, msg.body.text)
+  title:set(msg.body.text)
   return { type = "title_ok" }
 end)
 node.on("show", function()

@@ -1,5 +1,5 @@
 -- A replica of its own: a map of maxima whose `state` returns its live table.
---: nodes 3
+--: nodes 3 disk
 --: n0 score {"name":"a","points":3}
 --: n1 score {"name":"a","points":5}
 --: n2 score {"name":"b","points":1}
@@ -27,10 +27,9 @@ end
 
 local best = Best()
 gossip.start(best)
-local store = durable.replica("best", best)
+durable.keep("best", best)
 node.on("score", function(msg)
   best:merge({ [msg.body.name] = msg.body.points })
-  store:save()
   return { type = "score_ok" }
 end)
 node.on("show", function()

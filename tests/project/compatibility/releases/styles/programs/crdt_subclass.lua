@@ -22,7 +22,7 @@ function cart:merge(state)
 end
 gossip.start(cart)
 
-node.on("put", function(msg) return { type = "put_ok", new = cart:add(node.id, msg.body.item) } end)
+node.on("put", function(msg) return { type = "put_ok", new = cart:add(msg.body.item) } end)
 node.on("drop", function(msg) return { type = "drop_ok", had = cart:remove(msg.body.item) } end)
 node.on("list", function()
   local items = cart:value()

@@ -11,7 +11,7 @@ debug = false
 
 node.on("put", function(msg)
   local counter = g_counter.new()
-  counter:add(node.id, msg.body.value)
+  counter:add(msg.body.value)
   return { type = "put_ok", total = counter:value(), plain = getmetatable(msg.body) == nil }
 end)
-node.on("slip", function() return g_counter.new().add(node.id, 1) end)
+node.on("slip", function() return g_counter.new().add(1) end)

@@ -17,6 +17,5 @@ node.on("show", function()
   return { type = "show_ok", state = node.state, us = node.neighbors,
     uk = node.neighbours, sent = node.broadcast("hi"), ready = node.ready, health = node.health,
     version = gossip.version, mine = topology.neighbours(), peer = node.peer == nil,
-    theirs = topology.neighbors({ topology = { a = { "b" } } }, "a"),
     missing = { topology.mesh == nil, gossip.stop == nil, node.rcp == nil } }
 end)

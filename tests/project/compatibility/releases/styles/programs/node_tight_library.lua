@@ -9,7 +9,7 @@ require("hearsay.crdt.gossip").start(counter)
 require "hearsay.raft"
 
 node.on("add", function()
-  counter:add(node.id, 2)
+  counter:add(2)
   for i = 1, 3000 do spread:add(counter:value() * 10000 + i) end
   return { type = "add_ok", total = counter:value(), values = #spread.values }
 end)

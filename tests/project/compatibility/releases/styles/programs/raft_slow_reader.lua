@@ -9,7 +9,7 @@ local node = require "hearsay"
 local raft = require "hearsay.raft"
 
 local ACCOUNTS, NOTES = 6, ("x"):rep(140000) -- so each part has one account
-local accounts, total = require("hearsay.raft.map").new(), 0
+local accounts, total = require("hearsay.dict").new(), 0
 
 local function pay(number, amount)
   local account = accounts:get("a" .. number) or { balance = 0 }

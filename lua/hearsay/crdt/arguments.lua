@@ -1,0 +1,67 @@
+--- Reads the arguments of a change of a counter, an or_set or a register.
+---
+--- A running node names its replicas itself, so there a change takes only its value. Before init
+--- and in plain Lua there is no such name, and the caller gives one as the first argument.
+
+local expect = require "hearsay.internal.expect"
+local malformed = require "hearsay.malformed"
+local replica = require "hearsay.crdt.replica"
+
+local getmetatable, is_in_node, math_type, type = getmetatable, replica.is_in_node, math.type, type
+
+local arguments = {}
+
+--- Reads `[name,] value`. In a running node it refuses a name. That string may also be meant as a
+--- key, as in `likes:add("post1", 1)`, and ignoring either argument would lose data.
+---@param where string the method's name, for errors
+---@param what string how errors call the value, such as "an element"
+---@param object any the method's `self`
+---@param first any
+---@param second any
+---@return string? name nil if the library must choose it
+---@return any value
+function arguments.name_and_value(where, what, object, first, second)
+  if type(object) ~= "table" or not getmetatable(object) then
+    expect.object(object, where)
+  elseif not is_in_node() then
+    expect.that(where, type(first) == "string" and second ~= nil, "a replica's id, a string, and "
+      .. what, first, "Only after init may a node leave out the id")
+    return first, second
+  elseif second ~= nil and (type(first) == "string" or type(second) ~= "number") then
+    expect.that(where, false, "only " .. what, second, "After init the node names its replica, so "
+      .. "leave the name out. Only hearsay.crdt.map takes a key or a ttl")
+  end
+  return nil, first
+end
+
+--- Reads `[name,] value` for a method that needs a JSON value.
+---@param where string
+---@param what string
+---@param object any
+---@param first any
+---@param second any
+---@return string? name
+---@return any value
+function arguments.name_and_json(where, what, object, first, second)
+  local name, value = arguments.name_and_value(where, what, object, first, second)
+  expect.that(where, value ~= nil, what, value)
+  return name, value
+end
+
+--- Reads `[name,] delta` for a counter's `add`. A delta that is no integer may come from a client,
+--- so it raises error 12, which becomes the reply.
+---@param where string
+---@param object any
+---@param first any
+---@param second any
+---@return string? name
+---@return integer delta
+function arguments.name_and_delta(where, object, first, second)
+  local name, delta = arguments.name_and_value(where, "a delta", object, first, second)
+  if math_type(delta) ~= "integer" then
+    error(select(2, malformed("add", "a delta, an integer", delta)), 0)
+  end
+  return name, delta
+end
+
+return arguments
