@@ -27,6 +27,40 @@ describe("scripts/lint/lua-layers", function()
   end)
 end)
 
+describe("scripts/lint/require-cycles", function()
+  local sh = shell.open(teardown)
+  local here = { cwd = sh.folder }
+
+  local function check(files, command)
+    sh:run("rm -rf lua; mkdir -p lua/hearsay/b lua/sim lua/cli", here)
+    for name, text in pairs(files) do
+      sh:write("lua/" .. name, text)
+    end
+    return shell.lines(sh:run(shell.quote(sh.root) .. "/scripts/lint/" .. command, here).out)
+  end
+
+  it("names each step of a cycle that a require inside a function closes", function()
+    assert.same({
+      "these modules require each other in a circle:",
+      "  lua/hearsay/a.lua:1: requires hearsay.b",
+      "  lua/hearsay/b/init.lua:2: requires hearsay",
+      "  lua/hearsay/init.lua:1: requires hearsay.a",
+    }, check({
+      ["hearsay/a.lua"] = 'local b = require "hearsay.b"\n',
+      ["hearsay/b/init.lua"] = "return function()\n  return require('hearsay').id\nend\n",
+      ["hearsay/init.lua"] = 'require "hearsay.json" pcall(require, "hearsay.a")\n',
+    }, "lua-layers"))
+  end)
+
+  it("accepts two ways down to one module, and a require in a comment", function()
+    assert.same({}, check({
+      ["sim/a.lua"] = 'require "sim.b"\nrequire "sim.c"\n',
+      ["sim/b.lua"] = 'return function() return require "sim.c" end\n',
+      ["sim/c.lua"] = '--     local a = require "sim.a"\n',
+    }, "require-cycles lua/sim"))
+  end)
+end)
+
 describe("the check of layers", function()
   local sh = shell.open(teardown)
   local here = { cwd = sh.folder }
