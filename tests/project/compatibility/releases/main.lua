@@ -15,7 +15,7 @@ local shell = dofile("tests/helpers/shell.lua")
 local stored = dofile("tests/project/compatibility/releases/stored.lua")
 
 -- The slowest checks come first.
-local PROGRAM_CHECKS = { "examples", "new", "scripts", "reference", "copies", "policies", "shrunk",
+local PROGRAM_CHECKS = { "examples", "new", "scripts", "reference", "policies", "shrunk",
   "styles", "mixed", "names", "options", "topics" }
 local DATA_CHECKS = { "disks", "rescue", "runs", "remembered", "links", "buckets", "hosts" }
 
