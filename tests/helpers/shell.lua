@@ -8,6 +8,7 @@
 --     ran.out, ran.err, ran.status
 
 local TIMEOUT = 600 -- seconds; only a hang takes so long, even with sanitizers on a busy machine
+local LETTERS = "bfgjkpqvwz"
 
 local Shell = {}
 Shell.__index = Shell
@@ -65,15 +66,17 @@ function shell.write(path, text)
   return path
 end
 
---- Makes a temporary folder and returns its path. The random part of its name has only these
--- letters, since ./sim reads a challenge into a name of mktemp's such as "tmp.z60C2eaYmE".
+--- Makes a temporary folder and returns its path. The random part of its name has only
+-- LETTERS, since ./sim reads a challenge into a name of mktemp's such as "tmp.z60C2eaYmE".
 function shell.new_folder()
-  local folder = shell.output([[
-    letters=$(head -c 4096 /dev/urandom | LC_ALL=C tr -dc bfgjkpqvwz | cut -c 1-10)
-    parent=${TMPDIR:-/tmp}
-    folder=${parent%/}/tmp.$letters
-    mkdir -m 700 "$folder" && echo "$folder"]])
-  assert(folder ~= "", "cannot make a temporary folder")
+  local random <close> = assert(io.open("/dev/urandom", "rb"))
+  local letters = random:read(10):gsub(".", function(byte)
+    local at = byte:byte() % #LETTERS + 1
+    return LETTERS:sub(at, at)
+  end)
+  local parent = (os.getenv("TMPDIR") or ""):match(".+") or "/tmp"
+  local folder = ("%s/tmp.%s"):format(parent:gsub("/$", ""), letters)
+  assert(os.execute("mkdir -m 700 " .. shell.quote(folder)), "cannot make a temporary folder")
   return folder
 end
 
@@ -120,21 +123,16 @@ end
 -- @treturn table out, err, status
 function Shell:run(command, options)
   options = options or {}
-  local input = options.input and self:write(".in", options.input) or "/dev/null"
-  local quoted = {}
-  for name, path in pairs({ input = input, cwd = options.cwd or self.root,
-    out = self:path(".out"), err = self:path(".err"), status = self:path(".status"),
-    command = command }) do
-    quoted[name] = shell.quote(path)
-  end
-  local script = ("cat $input | { cd $cwd && timeout " .. TIMEOUT .. " sh -c $command 2>$err; "
-    .. "echo $? >$status; } | cat >$out"):gsub("%$(%l+)", quoted)
-  os.execute(script)
-  local status = tonumber(self:read(".status"))
+  local feed = options.input and "cat " .. shell.quote(self:write(".in", options.input)) or ":"
+  local pipe = assert(io.popen(("cd %s && %s | timeout %d sh -c %s 2>%s"):format(
+    shell.quote(options.cwd or self.root), feed, TIMEOUT, shell.quote(command),
+    shell.quote(self:path(".err")))))
+  local out = pipe:read("a")
+  local _, _, status = pipe:close()
   if status == 124 then
     error("took too long: " .. command, 2)
   end
-  return { out = self:read(".out"), err = self:read(".err"), status = status }
+  return { out = out, err = self:read(".err"), status = status }
 end
 
 -- The signal waits for processor time, since a busy machine may take any time to start a program.
