@@ -265,7 +265,7 @@ end
 ---@return string?
 local function why_left_out(self, fault, has_disk)
   local traits, strikes = self.traits, faults.get(fault.name).strikes
-  local may_kill = lists.find(self.faults, function(other)
+  local may_kill = fault.needs == "disk" and lists.find(self.faults, function(other)
     return other.name == "kill" and other.is_asked
   end)
   if fault.why_off or fault.is_asked or lists.contains(traits.faults, fault.name) then

@@ -256,10 +256,16 @@ function challenges.judge(task, figures)
   return is_passed, rows, best and best.who
 end
 
+local descriptions = {} -- by their options, since challenges.find needs all of them for each run
+
 --- The description of the run of a challenge or a task, without a program.
 function challenges.describe(challenge)
-  local words = kinds.command_words("x.lua " .. challenge.options)
-  return description.vary(assert(parser.parse_run(words)), { bin = false })
+  local text = challenge.options
+  if not descriptions[text] then
+    local words = kinds.command_words("x.lua " .. text)
+    descriptions[text] = description.vary(assert(parser.parse_run(words)), { bin = false })
+  end
+  return descriptions[text]
 end
 
 --- The options of a task as `presets` of a command, see sim.commands.
