@@ -17,6 +17,28 @@ for i = #arg, 1, -1 do
   end
 end
 
+-- Busted takes a traceback wherever a spec defines a test, and shows only its file and line. Lua
+-- searches all loaded modules for the name of each frame, which took a tenth of `make test`.
+local function skip_tracebacks_of_definitions(busted)
+  local get_trace, traceback = busted.getTrace, debug.traceback
+  function busted.getTrace(element, level, message)
+    local caller = debug.getinfo(2, "f").func
+    for _, define in pairs(busted.executors) do
+      if caller == define then
+        rawset(debug, "traceback", function() return "" end)
+        local trace = get_trace(element, level + 1, message)
+        rawset(debug, "traceback", traceback)
+        return trace
+      end
+    end
+    return get_trace(element, level, message)
+  end
+  return busted
+end
+
+local new_busted = require "busted.core"
+package.loaded["busted.core"] = function() return skip_tracebacks_of_definitions(new_busted()) end
+
 if package.preload["hearsay.world"] then
   require("sim.program.coverage").stand_in()
 else -- a build of the host alone
