@@ -117,12 +117,22 @@ static int is_other_traffic(lua_State *L)
   return 1;
 }
 
+static void push_measure(lua_State *L, const struct statement *s)
+{
+  lua_createtable(L, 0, 3);
+  lua_pushliteral(L, "measure");
+  lua_setfield(L, -2, "kind");
+  lua_pushlstring(L, s->subject.data, s->subject.length);
+  lua_setfield(L, -2, "name");
+  lua_pushlstring(L, s->value.data, s->value.length);
+  lua_setfield(L, -2, "value");
+}
+
 /*** Reads a line of a program's diagnostics.
  * @tparam string line
  * @treturn ?string its text for the log; nil if it is only a statement
- * @treturn ?string the kind of its statement, such as "measure"; nil if it has none
- * @treturn ?string the subject
- * @treturn ?string the value */
+ * @treturn ?table the typed fact that it has for the live host, with `kind` and that kind's fields.
+ *   A measure has the kind "measure", and the strings `name` and `value` */
 static int diagnostic(lua_State *L)
 {
   const struct diagnostic d = statement_receive(bind_check_slice(L, 1));
@@ -135,10 +145,13 @@ static int diagnostic(lua_State *L)
   }
   if (!d.has_statement)
     return 1;
-  lua_pushstring(L, statement_names[d.statement.kind]);
-  lua_pushlstring(L, d.statement.subject.data, d.statement.subject.length);
-  lua_pushlstring(L, d.statement.value.data, d.statement.value.length);
-  return 4;
+  if (d.statement.kind == STATEMENT_MEASURE) {
+    push_measure(L, &d.statement);
+    return 2;
+  }
+  const struct declaration_kind *kind = declaration_kind_of(&d.statement);
+  const bool is_for_host = kind != nullptr && kind->use & FOR_LIVE_HOST;
+  return is_for_host && bind_push_declaration(L, &d.statement) ? 2 : 1;
 }
 
 /* Makes the type of connections. Pushes the function that opens one. */
@@ -187,10 +200,6 @@ int bind_live(lua_State *L)
   lua_setfield(L, -2, "PRIVATE_PREFIX");
   lua_pushliteral(L, MEASURES_VARIABLE);
   lua_setfield(L, -2, "MEASURES_VARIABLE");
-  lua_pushliteral(L, STATEMENT_SCRIPT_ERROR);
-  lua_setfield(L, -2, "SCRIPT_ERROR");
-  lua_pushliteral(L, STATEMENT_OPEN_LOG);
-  lua_setfield(L, -2, "OPEN_LOG");
   bind_files(L);
   bind_os(L);
   bind_processes(L);

@@ -27,6 +27,21 @@ void node_report(const struct node *n, const struct statement *s)
     n->platform.vtable->monitor(n->platform.ctx, s);
 }
 
+bool node_has_reader(const struct node *n, const struct declaration_kind *kind)
+{
+  return (node_is_checked(n) && kind->use & FOR_SIMULATOR) ||
+         (node_is_live(n) && kind->use & FOR_LIVE_HOST);
+}
+
+void node_declare(const struct node *n, const struct declaration *d)
+{
+  struct bytes room = {};
+  struct statement s;
+  if (node_has_reader(n, d->kind) && declaration_write(d, &s, &room) == 0)
+    node_report(n, &s);
+  bytes_free(&room);
+}
+
 void node_logf(struct node *n, const char *format, ...)
 {
   char text[4096];

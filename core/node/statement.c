@@ -1,8 +1,8 @@
 #include "node/statement.h"
 
-const char *const statement_names[STATEMENT_KINDS] = {"claim",  "always",  "sometimes", "try",
-                                                      "has",    "measure", "serving",   "replica",
-                                                      "stored", "counted"};
+const char *const statement_names[STATEMENT_KINDS] = {"claim",   "always",  "sometimes", "try",
+                                                      "has",     "measure", "fact",      "state",
+                                                      "replica", "stored",  "counted"};
 
 #define MARKER STATEMENT_MARKER
 #define EQUALS " = "
@@ -96,7 +96,7 @@ int statement_read(struct statement *s, struct slice line)
   if (at == line.length || !read_parts(s, after(line, at + strlen(MARKER)), SLICE(EQUALS)))
     return 0;
   read_place(s, (struct slice){line.data, at});
-  return s->kind < STATEMENT_SERVING;
+  return s->kind < STATEMENT_FACT;
 }
 
 struct diagnostic statement_receive(struct slice line)

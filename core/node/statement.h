@@ -26,15 +26,8 @@
 /* The simulator sets this environment variable for the processes that it starts. */
 #define STATEMENT_VARIABLE "HEARSAY_FACTS"
 
-/* ./live sets this variable instead. It reads only the measures and the "serving" statements. */
+/* ./live sets this variable instead. It reads only the measures and the declarations. */
 #define MEASURES_VARIABLE "HEARSAY_MEASURES"
-
-/* ./live also gets a "has" statement with this subject for each error that a script does not
- * catch. */
-#define STATEMENT_SCRIPT_ERROR "a script error"
-
-/* And it gets a "has" statement with this subject whenever a script opens a log. */
-#define STATEMENT_OPEN_LOG "an open log"
 
 enum statement_kind {
   STATEMENT_CLAIM,
@@ -44,7 +37,8 @@ enum statement_kind {
   STATEMENT_HAS,
   STATEMENT_MEASURE,
   /* The kinds from here on come only in records. */
-  STATEMENT_SERVING, /* the subject is a part of the script */
+  STATEMENT_FACT,    /* carries a declaration (declaration.h) */
+  STATEMENT_STATE,   /* the same, for one that replaces the node's earlier one of that subject */
   STATEMENT_REPLICA, /* claims the value's first word; the rest is a note in JSON */
   STATEMENT_STORED,  /* this node has stored the subject on disk, up to the value */
   /* The value is a number and a node, which must have stated that it stored that much. */
@@ -57,12 +51,12 @@ extern const char *const statement_names[STATEMENT_KINDS];
 struct statement {
   enum statement_kind kind;
   struct slice subject;
-  struct slice value; /* for always, sometimes and serving: "true" or "false", then details */
+  struct slice value; /* for always and sometimes: "true" or "false", then details */
   struct slice file;  /* the source file; may be empty */
   int line;
 };
 
-/* Returns whether the condition of an "always", "sometimes" or "serving" statement is true. */
+/* Returns whether the condition of an "always", "sometimes" or "has" statement is true. */
 bool statement_holds(const struct statement *s);
 
 /* Finds a statement in a plain line. Returns 1 with `s` pointing into the line, or 0 if it has

@@ -3,26 +3,14 @@
 #include "node/intake.h"
 #include "node/node.h"
 
-#include <stdio.h>
-
 enum { SECOND_US = 1000000 };
-
-static void state(const struct vitals *v, const char *subject, int64_t number)
-{
-  char value[24];
-  (void)snprintf(value, sizeof value, "%lld", (long long)number);
-  node_report(v->node, &(struct statement){.kind = STATEMENT_HAS,
-                                           .subject = slice_of(subject),
-                                           .value = slice_of(value),
-                                           .file = SLICE("")});
-}
 
 void vitals_init(struct vitals *v, struct node *n, const struct storage *s)
 {
   *v = (struct vitals){.node = n, .storage = s, .next_look_us = NODE_NEVER};
   if (node_is_live(n)) {
     v->next_look_us = 0;
-    state(v, "use for pokes", 1);
+    node_declare(n, DECLARATION(DECLARE_TAKES_POKES));
   }
 }
 
@@ -30,7 +18,7 @@ static void report_sync(struct vitals *v)
 {
   const int64_t seconds = storage_sync_age_us(v->storage) / SECOND_US;
   if (seconds != v->sync_seconds)
-    state(v, "synced for seconds", seconds);
+    node_declare(v->node, DECLARATION(DECLARE_SYNC_AGE, field_number(seconds)));
   v->sync_seconds = seconds;
 }
 
@@ -42,7 +30,7 @@ static void report_memory(struct vitals *v)
   const bool is_full =
     (v->is_memory_full || n->intake.refusals != v->refusals) && intake_is_full(n);
   if (is_full != v->is_memory_full)
-    state(v, "full memory", is_full);
+    node_declare(n, DECLARATION(DECLARE_FULL_MEMORY, field_number(is_full)));
   v->is_memory_full = is_full;
   v->refusals = n->intake.refusals;
 }
@@ -51,7 +39,7 @@ static void report_tasks(struct vitals *v)
 {
   const bool has_all = v->node->busy_count >= v->node->limits.tasks;
   if (has_all != v->has_all_tasks)
-    state(v, "too many tasks", has_all);
+    node_declare(v->node, DECLARATION(DECLARE_TOO_MANY_TASKS, field_number(has_all)));
   v->has_all_tasks = has_all;
 }
 

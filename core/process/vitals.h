@@ -1,6 +1,6 @@
 /* vitals.h - tells the live host the facts about a node that only its event loop can know: whether
  * the loop turns, how long its oldest sync has lasted, and whether a full memory makes it refuse new
- * data. lua/live/vitals.lua reads them, and lua/live/health.lua judges them.
+ * data. lua/live/vitals.lua keeps them, and lua/live/health.lua judges them.
  *
  * The node asks the host for a *poke*, an empty line, every few seconds. A loop that no longer turns
  * leaves that line unread, which the host sees. The pokes also wake an idle node, so that it looks

@@ -1,5 +1,6 @@
 #include "sim/world.h"
 
+#include "node/declaration.h"
 #include "sim/interrupt.h"
 #include "wire/envelope.h"
 
@@ -425,7 +426,7 @@ int world_start(struct member *m, struct error *e)
   if (m->is_running)
     return error_set(e, "%s runs already", m->name);
   m->disk.has_failed = m->disk.has_given_up = m->is_short_of_memory = 0;
-  facts_forget_serving(&m->world->facts, m->name);
+  facts_forget_states(&m->world->facts, m->name);
   if (m->vtable->start(m, e) != 0)
     return -1;
   m->is_running = 1;
@@ -444,18 +445,41 @@ int world_pause(struct member *m, int is_paused)
   return 0;
 }
 
-void world_take_statement(struct member *m, const struct statement *s)
+static void take_statement(struct member *m, const struct statement *s)
 {
   struct world *w = m->world;
   const int group = w->options.is_mixed ? m->group : MEASURES_ALL;
   const int result = s->kind == STATEMENT_MEASURE
                        ? measures_take(&w->measures, s, m->name, group, w->schedule.now_us)
                        : facts_take(&w->facts, s, m->name, w->schedule.now_us);
-  /* Whether a node serves only explains a result, and a node also reports it when memory is short. */
-  if (result < 0 && s->kind != STATEMENT_SERVING)
+  /* A node's state only explains a result, and a node also reports it when memory is short. */
+  if (result < 0 && s->kind != STATEMENT_STATE)
     world_fail(w, ENDING_NO_MEMORY, "out of memory");
   else if (result > 0 && w->is_strict)
     world_fail(w, ENDING_BROKEN_FACT, "a node broke an invariant");
+}
+
+/* Takes a "has" statement as the typed fact for which it stands. */
+static void take_has(struct member *m, const struct statement *has)
+{
+  struct declaration d;
+  struct statement s;
+  struct bytes room = {};
+  if (!declaration_from_has(&d, has))
+    return;
+  if (declaration_write(&d, &s, &room) == 0)
+    take_statement(m, &s);
+  else
+    world_fail(m->world, ENDING_NO_MEMORY, "out of memory");
+  bytes_free(&room);
+}
+
+void world_take_statement(struct member *m, const struct statement *s)
+{
+  if (s->kind == STATEMENT_HAS)
+    take_has(m, s);
+  else
+    take_statement(m, s);
 }
 
 enum { LOG_HEAD_BYTES = 32 << 20, LOG_TAIL_BYTES = 1 << 20 };

@@ -544,9 +544,7 @@ end
 -- writes.
 -- @tparam string|{string,...} id or several
 function Nodes:kill(id, ...)
-  if self.may_lack_disk and lists.find(self.world:facts("has"), function(statement)
-    return statement.subject == "kept without a disk"
-  end) then
+  if self.may_lack_disk and self.world:declarations("kept without a disk")[1] then
     self.may_lack_disk = false
     warn("a killed node forgets the objects of durable.keep, since it has no disk. Give the "
       .. "script the argument durable=true, or durable=false if you mean that")

@@ -19,19 +19,9 @@ function vitals.new()
   return setmetatable({ next_poke = math.huge }, Vitals)
 end
 
---- Takes a statement of the kind "has". Ignores those that are about something else.
----@param subject string
----@param value string
-function Vitals:take(subject, value)
-  if subject == "use for pokes" then
-    self.next_poke, self.sync_age_seconds, self.is_memory_full = 0, 0, false
-  elseif subject == "synced for seconds" then
-    self.sync_age_seconds = math.tointeger(tonumber(value))
-  elseif subject == "full memory" then
-    self.is_memory_full = value == "1"
-  elseif subject == "too many tasks" then
-    self.has_too_many_tasks = value == "1" or nil
-  end
+--- Begins the pokes, once the event loop has asked for them. Its vitals are known from then on.
+function Vitals:begin()
+  self.next_poke, self.sync_age_seconds, self.is_memory_full = 0, 0, false
 end
 
 --- Returns whether the host must poke the program now, and if so schedules the next poke.

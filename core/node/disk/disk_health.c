@@ -7,22 +7,17 @@ enum { RETRY_US = 1000000 };
 #define CLOSED_LOG SLICE("a closed log")
 #define REMEDY "If its disk is full, make room. Otherwise check that disk, and restart the node"
 
-static void state(const struct node *n, enum statement_kind kind, struct slice subject,
-                  const char *value)
-{
-  const struct statement s = {
-    .kind = kind, .subject = subject, .value = slice_of(value), .file = SLICE("")};
-  n->platform.vtable->monitor(n->platform.ctx, &s);
-}
-
-/* Reports that a part is healthy if `why` is empty. lua/live/program.lua lists the values. */
+/* Reports that a part is healthy if `why` is empty. */
 static void report(const struct node *n, struct slice part, const char *why)
 {
-  struct error value = {"true"};
-  if (why[0] != '\0')
-    error_set(&value, "true its writes fail: %s. " REMEDY, why);
-  error_flatten(&value);
-  state(n, STATEMENT_SERVING, part, value.text);
+  struct error text;
+  struct field_value problem = {};
+  if (why[0] != '\0') {
+    error_set(&text, "its writes fail: %s. " REMEDY, why);
+    error_flatten(&text);
+    problem = field_text(slice_of(text.text));
+  }
+  node_declare(n, DECLARATION(DECLARE_PROBLEM, field_text(part), problem));
 }
 
 static void report_log(const struct durable *d)
@@ -66,7 +61,7 @@ void disk_health_opened(struct durable *d)
 {
   if (!node_is_live(d->node))
     return;
-  state(d->node, STATEMENT_HAS, SLICE(STATEMENT_OPEN_LOG), "true");
+  node_declare(d->node, DECLARATION(DECLARE_OPEN_LOG));
   forget_closed_log(d->node);
   if (d->wal.current.obstacle.text[0] != '\0')
     disk_health_failed(d, d->wal.current.obstacle.text);

@@ -38,14 +38,8 @@ static void report(struct node *n, bool is_full)
     return;
   r->is_reported = is_full;
   node_logf(n, "%s", is_full ? why : "its disk has room again");
-  struct error value = {"true"};
-  if (is_full)
-    error_set(&value, "true %s", why);
-  if (node_is_live(n))
-    node_report(n, &(struct statement){.kind = STATEMENT_SERVING,
-                                       .subject = SLICE("the disk's reserve"),
-                                       .value = slice_of(value.text),
-                                       .file = SLICE("")});
+  const struct field_value problem = is_full ? field_text(slice_of(why)) : (struct field_value){};
+  node_declare(n, DECLARATION(DECLARE_PROBLEM, field_text(SLICE("the disk's reserve")), problem));
 }
 
 bool reserve_is_reached(struct node *n)

@@ -43,14 +43,10 @@ static void report_incomplete(struct node *n)
   if (n->is_incomplete)
     return;
   n->is_incomplete = 1;
-  struct error place, value;
+  struct error place;
   node_logf(n, "hearsay: warning %s%s", place_of_shortage(n->current, &place), why);
-  error_set(&value, "true %s", why);
-  const struct statement s = {.kind = STATEMENT_SERVING,
-                              .subject = SLICE("hearsay memory"),
-                              .value = slice_of(value.text),
-                              .file = SLICE("")};
-  node_report(n, &s);
+  node_declare(n, DECLARATION(DECLARE_PROBLEM, field_text(SLICE("hearsay memory")),
+                              field_text(slice_of(why))));
 }
 
 void task_note_failure(struct node *n)
@@ -80,15 +76,10 @@ bool task_is_answer(lua_State *L, int index)
 
 static void monitor_error(const struct node *n, const char *text)
 {
-  const struct platform *p = &n->platform;
-  if (p->vtable->monitor == nullptr)
-    return;
   struct error start;
   error_set(&start, "%s", text);
-  p->vtable->monitor(p->ctx, &(struct statement){.kind = STATEMENT_HAS,
-                                                 .subject = SLICE(STATEMENT_SCRIPT_ERROR),
-                                                 .value = slice_of(start.text),
-                                                 .file = SLICE("")});
+  error_flatten(&start);
+  node_declare(n, DECLARATION(DECLARE_SCRIPT_ERROR, field_text(slice_of(start.text))));
 }
 
 /* Records where the script has raised an error of hearsay.errors, since the text of such an error

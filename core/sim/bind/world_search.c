@@ -273,8 +273,7 @@ static void push_fact(lua_State *L, const struct fact *f)
 
 /*** Returns the statements of one kind that nodes have made, for example with node.claim. Each
  * subject appears once, with the first statement about it. The oldest statement comes first.
- * For "serving", a subject appears once for each node, with that node's latest statement.
- * @tparam string kind "claim", "sometimes", "try", "has" or "serving"
+ * @tparam string kind "claim", "sometimes" or "try"
  * @treturn table array of `{kind, subject, value, file, line, node, time_us, count, has_held}` */
 static int facts(lua_State *L)
 {
@@ -287,6 +286,29 @@ static int facts(lua_State *L)
   lua_newtable(L); // list
   for (lua_Integer count = 0; f != nullptr; f = f->next) {
     push_fact(L, f);
+    lua_rawseti(L, -2, ++count);
+  }
+  return 1;
+}
+
+/*** Returns the typed facts of one kind that nodes have declared, oldest first.
+ * core/node/declaration_kinds.c has the kinds and their fields.
+ * @tparam string kind
+ * @treturn table array of tables with the kind's fields, and `kind`, `node`, `time_us` and `count`
+ * @raise on a kind that the simulator does not get */
+static int declarations(lua_State *L)
+{
+  const struct facts *all = &world_check(L)->world->facts;
+  const struct declaration_kind *kind = bind_check_kind(L, 2);
+  luaL_argcheck(L, kind->use & FOR_SIMULATOR, 2, "only the live host gets this kind");
+  const struct fact *f = all->oldest[kind->use & AS_STATE ? STATEMENT_STATE : STATEMENT_FACT];
+  lua_newtable(L); // list
+  for (lua_Integer count = 0; f != nullptr; f = f->next) {
+    if (!declaration_is_of(&f->statement, kind) || !bind_push_declaration(L, &f->statement))
+      continue;
+    set_text(L, "node", slice_of(f->node));
+    set_number(L, "time_us", f->time_us);
+    set_number(L, "count", (lua_Integer)f->count);
     lua_rawseti(L, -2, ++count);
   }
   return 1;
@@ -320,6 +342,7 @@ static int be_strict(lua_State *L)
 const luaL_Reg world_search_methods[] = {{"be_strict", be_strict},
                                          {"broken", broken},
                                          {"calm", calm},
+                                         {"declarations", declarations},
                                          {"facts", facts},
                                          {"hold", hold},
                                          {"label", label},

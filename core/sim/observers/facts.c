@@ -14,6 +14,7 @@ void facts_free(struct facts *f)
   for (int kind = 0; kind < STATEMENT_KINDS; kind++)
     while (f->oldest[kind] != nullptr) {
       struct fact *next = f->oldest[kind]->next;
+      free(f->oldest[kind]->latest);
       free(f->oldest[kind]);
       f->oldest[kind] = next;
     }
@@ -92,31 +93,33 @@ static int add(struct facts *f, uint64_t key, struct fact *fact)
   return 0;
 }
 
-/* Keeps the latest "serving" statement of each part of each node. */
-static int take_serving(struct facts *f, const struct statement *s, const char *node,
-                        int64_t now_us)
+/* Keeps the latest "state" statement of each subject of each node. */
+static int take_state(struct facts *f, const struct statement *s, const char *node, int64_t now_us)
 {
-  static const char room[MAX_TEXT];
   const uint64_t key = hash_of(s->subject, hash_of(slice_of(node), s->kind));
   struct fact *fact = map_get(&f->by_subject, key);
   if (fact == nullptr) {
     if (f->size_bytes >= MAX_BYTES)
       return 0;
     struct statement blank = *s;
-    blank.value = (struct slice){room, sizeof room};
+    blank.value = SLICE("");
     fact = new_fact(f, &blank, node, now_us);
     if (add(f, key, fact) != 0)
       return -1;
   }
-  char *to = fact->text + fact->statement.subject.length;
-  fact->statement.value = keep(&to, s->value, kept_length(s->value));
+  const size_t length = s->value.length < MAX_VALUE ? s->value.length : MAX_VALUE;
+  char *to = realloc(fact->latest, length + 1);
+  if (to == nullptr)
+    return -1;
+  fact->latest = to;
+  fact->statement.value = keep(&to, s->value, length);
   fact->time_us = now_us;
   return 0;
 }
 
-void facts_forget_serving(struct facts *f, const char *node)
+void facts_forget_states(struct facts *f, const char *node)
 {
-  for (struct fact *fact = f->oldest[STATEMENT_SERVING]; fact != nullptr; fact = fact->next)
+  for (struct fact *fact = f->oldest[STATEMENT_STATE]; fact != nullptr; fact = fact->next)
     if (fact->node == node)
       fact->statement.value.length = 0;
 }
@@ -126,8 +129,8 @@ int facts_take(struct facts *f, const struct statement *s, const char *node, int
   const uint64_t key = hash_of(s->subject, s->kind);
   struct fact *known = nullptr;
   const bool is_claim = s->kind == STATEMENT_CLAIM || s->kind == STATEMENT_REPLICA;
-  if (s->kind == STATEMENT_SERVING)
-    return take_serving(f, s, node, now_us);
+  if (s->kind == STATEMENT_STATE)
+    return take_state(f, s, node, now_us);
   if (s->kind == STATEMENT_STORED)
     return copies_store(&f->copies, s, node);
   if (s->kind == STATEMENT_ALWAYS || s->kind == STATEMENT_COUNTED) {

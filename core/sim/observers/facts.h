@@ -8,7 +8,7 @@
 #include "node/statement.h"
 #include "sim/observers/copies.h"
 
-/* The first statement about a subject; for "serving", each node's latest. Long texts may be
+/* The first statement about a subject; for a "state", each node's latest. Long texts may be
  * truncated, but comparisons use hashes of the whole texts. */
 struct fact {
   struct statement statement; /* its slices point into `text` */
@@ -20,6 +20,7 @@ struct fact {
 
   /* private */
   uint64_t value_hash;
+  char *latest; /* the value of a "state" statement, which is not in `text` */
   char text[];
 };
 
@@ -47,8 +48,8 @@ void facts_free(struct facts *f);
 [[nodiscard]] int facts_take(struct facts *f, const struct statement *s, const char *node,
                              int64_t now_us);
 
-/* Empties the "serving" statements of a node that restarts. `node` must be the same pointer that
+/* Empties the "state" statements of a node that restarts. `node` must be the same pointer that
  * was passed to facts_take. */
-void facts_forget_serving(struct facts *f, const char *node);
+void facts_forget_states(struct facts *f, const char *node);
 
 #endif

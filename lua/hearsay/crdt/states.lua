@@ -52,9 +52,9 @@ local states = {}
 ---@param is_misfit boolean
 local function report_misfit(self, peer, is_misfit)
   peer.is_misfit = is_misfit or nil
-  host.report_serving(("%s from %s"):format(self.name, peer.id), is_misfit
-    and ("true it cannot merge the state of %s. Give both the same script and parameters")
-      :format(peer.id) or "true")
+  local text = "it cannot merge the state of %s. Give both the same script and parameters"
+  host.declare("problem", { part = ("%s from %s"):format(self.name, peer.id),
+    text = is_misfit and text:format(peer.id) or nil })
 end
 
 -- Merges a peer's state into the replica, and records that state and whether we owe an answer.

@@ -107,7 +107,7 @@ function cluster.region_of(id)
   end
   local text = host.find_region(id)
   if not text then
-    host.declare("missed regions", "true") -- see sim.run.hidden_scripts
+    host.declare("missed regions") -- see sim.run.hidden_scripts
   end
   return text and json.decode(text) or nil
 end
@@ -121,8 +121,8 @@ end
 --- Tells a live host that the script uses the services, so that its status shows before the first
 --- write whether they would refuse it.
 function cluster.note_use_of_services()
-  if host and host.is_live then
-    host.report_serving("the services", "uses the services")
+  if host then
+    host.declare("uses services")
   end
 end
 

@@ -35,7 +35,7 @@ end
 function replicas.note_shared(object, name, window, spread)
   local entry = entry_of(object, name)
   entry.window, entry.spread = window, spread
-  host.declare("shared replica", name)
+  host.declare("shared replica")
 end
 
 --- Records that the library stores an object.

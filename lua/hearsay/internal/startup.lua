@@ -93,8 +93,9 @@ local function end_start()
     node.set_serving(false, startup.failure(), PART)
   elseif is_overdue then
     node.set_serving(true, nil, PART)
-  elseif is_reported then
-    host.report_serving(PART, "true")
+  end
+  if is_reported then
+    host.declare("lag", { part = PART, is_behind = false })
   end
 end
 
@@ -199,7 +200,8 @@ local function run_on_init(msg)
     end
     if is_starting() then
       is_reported = true
-      host.report_serving(PART, "catches up") -- a live cluster sends its clients to other nodes
+      -- A live cluster sends its clients to other nodes meanwhile.
+      host.declare("lag", { part = PART, is_behind = true })
       overdue_timer = node.after(MAX_WAIT, report_overdue)
     end
     is_answered = true

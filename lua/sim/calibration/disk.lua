@@ -55,11 +55,8 @@ end
 ---@param run sim.Run
 ---@return boolean?
 local function stated(run)
-  for _, statement in ipairs(run.world:facts("has")) do
-    if statement.subject == "disk" then
-      return statement.has_held
-    end
-  end
+  local facts = run.world:declarations("disk")
+  return facts[1] and lists.find(facts, function(fact) return fact.is_kept end) ~= nil
 end
 
 --- Whether a run shows that the nodes keep state on disk. If they run different programs, each

@@ -5,7 +5,6 @@
 local declared = require "sim.graph.declared"
 local disagreement = require "sim.graph.disagreement"
 local format = require "sim.base.format"
-local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local topology = require "hearsay.topology"
 
@@ -40,15 +39,12 @@ end
 ---@return table[][]
 local function statements_by_graph(cluster)
   local all, by_key, group_of = {}, {}, cluster.opts.group_of
-  for _, statement in ipairs(cluster.world:facts("has")) do
-    local built = statement.subject:find("^built graph ") and json.decode(statement.value)
-    if type(built) == "table" then
-      local key = ("%s %s"):format(built.number, group_of and group_of[statement.node].number)
-      built.id = statement.node
-      lists.add(by_key, key, built)
-      if #by_key[key] == 1 then
-        table.insert(all, by_key[key])
-      end
+  for _, built in ipairs(cluster.world:declarations("built graph")) do
+    local key = ("%s %s"):format(built.number, group_of and group_of[built.node].number)
+    built.id = built.node
+    lists.add(by_key, key, built)
+    if #by_key[key] == 1 then
+      table.insert(all, by_key[key])
     end
   end
   return all
@@ -78,7 +74,7 @@ local function of_statements(cluster, statements)
     end), cluster.nodes)
   else
     found = disagreement.at_ends(lists.filter(statements, function(built)
-      return json.is_array(built.neighbours)
+      return built.neighbours
     end))
   end
   found = found or disagreement.of_stars(

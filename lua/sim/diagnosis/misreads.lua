@@ -3,7 +3,6 @@
 
 local facts = require "sim.diagnosis.facts"
 local format = require "sim.base.format"
-local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local system = require "sim.base.system"
 local warnings = require "sim.base.warnings"
@@ -24,13 +23,11 @@ local ASSIGNMENTS = { "%.NAME%s*=[^=]", "\n[%w_., \t]*%.NAME *,[%w_., ]*=[^=]",
 local MAX_QUOTED_BYTES = 200
 local SHOWN = 3 -- the maximum number of reads that a warning lists
 
----@param read any a node's decoded report of a nil field. Any program can write such a report, so
----   its shape must be checked
+---@param read table a fact of the kind "misread". Any program can write one, and its name becomes a
+---   part of a pattern
 ---@return boolean
 local function is_read(read)
-  return type(read) == "table" and OWNERS[read.owner] ~= nil and type(read.file) == "string"
-    and type(read.name) == "string" and read.name:find("^[%a_]+$") ~= nil
-    and math.type(read.line) == "integer"
+  return OWNERS[read.owner] ~= nil and read.name:find("^[%a_]+$") ~= nil
 end
 
 -- Returns whether the script assigns the field `read.name` anywhere, in which case the name is no
@@ -66,13 +63,12 @@ end
 ---@param run sim.Run
 function misreads.collect(run)
   local texts, firsts = { [misreads.NAMES] = {}, [misreads.FIELDS] = {} }, {}
-  for _, statement in ipairs(run.world:facts("has")) do
-    local read = statement.subject:find("^misread ") and json.decode(statement.value)
+  for _, read in ipairs(run.world:declarations("misread")) do
     if is_read(read) and not is_assigned(run, read) then
       local kind = read.owner == "message" and misreads.FIELDS or misreads.NAMES
       local text = ('%s uses the field "%s", which does not exist; %s "%s" instead'):format(
         facts.place(read), read.name, OWNERS[read.owner], read.near)
-      firsts[kind] = firsts[kind] or { node = statement.node, excerpt = excerpt_of(read) }
+      firsts[kind] = firsts[kind] or { node = read.node, excerpt = excerpt_of(read) }
       if not lists.contains(texts[kind], text) then
         table.insert(texts[kind], text)
       end

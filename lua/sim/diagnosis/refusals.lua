@@ -5,13 +5,12 @@
 local command_line = require "hearsay.command_line"
 local format = require "sim.base.format"
 local incidents = require "sim.record.incidents"
-local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 
 ---@class sim.Refusal the messages of one type that were refused for one reason
 ---@field type string
 ---@field field string? the declared field that was missing or wrong; nil if there is no handler
----@field kind string? the declared type of that field
+---@field expected string? the declared type of that field
 ---@field got string? the start of the field's value, if the value has the wrong type
 ---@field names string[] the message types that the node handles; or, if `field` is set, the fields
 ---   that the first message has
@@ -30,26 +29,11 @@ local NAMES = 12 -- the maximum number of known names that a warning lists
 
 local ENVELOPE = { "type", "msg_id" }
 
----@param found any a node's decoded report of a refusal. Any program can write such a report, so
----   its shape must be checked
----@return boolean
-local function is_refusal(found)
-  return type(found) == "table" and type(found.type) == "string" and type(found.src) == "string"
-    and json.is_array(found.names)
-    and not lists.find(found.names, function(name) return type(name) ~= "string" end)
-end
-
 --- Returns the messages that scripts have refused so far, grouped by type and reason, oldest first.
 ---@param world table
 ---@return sim.Refusal[]
 function refusals.find(world)
-  return lists.map(world:facts("has"), function(statement)
-    local found = statement.subject:find("^refused ") and json.decode(statement.value)
-    if is_refusal(found) then
-      found.node, found.time_us, found.count = statement.node, statement.time_us, statement.count
-      return found
-    end
-  end)
+  return world:declarations("refused message")
 end
 
 ---@param word string
@@ -85,7 +69,7 @@ function refusals.describe(of)
   if not of.field then
     more = advice(of.type, of.names, "the node handles")
   elseif of.got then
-    more = ("expected the type %s, got %s"):format(of.kind, of.got)
+    more = ("expected the type %s, got %s"):format(of.expected, of.got)
   else
     more = advice(of.field, lists.filter(of.names, function(name)
       return not lists.contains(ENVELOPE, name)

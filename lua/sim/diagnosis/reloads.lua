@@ -2,7 +2,6 @@
 --- passing its state through `save` and `load`; see hearsay.raft.guards.agreement.
 
 local format = require "sim.base.format"
-local json = require "hearsay.json"
 
 ---@class sim.Reload one test of a Raft script's `save` and `load`
 ---@field node string
@@ -24,15 +23,14 @@ reloads.NAME = "early trial of `save` and `load`"
 ---@return sim.Reload[]
 function reloads.read(world)
   local list, by_place = {}, {}
-  for _, statement in ipairs(world:facts("has")) do
-    local what, place = statement.subject:match("^(.*) at (%S+ %d+)$")
-    local value = what and json.decode(statement.value)
-    if what == "a reload" and type(value) == "table" then
-      by_place[place] = { node = statement.node, time_us = statement.time_us, entry = value.entry,
-        saved = value.saved }
-      table.insert(list, by_place[place])
-    elseif what == "fields missing in a reload" and by_place[place] then
-      by_place[place].missing = value
+  for i, fact in ipairs(world:declarations("reload")) do
+    list[i] = { node = fact.node, time_us = fact.time_us, entry = fact.entry, saved = fact.saved }
+    by_place[fact.id .. " " .. fact.entry] = list[i]
+  end
+  for _, fact in ipairs(world:declarations("incomplete reload")) do
+    local reload = by_place[fact.id .. " " .. fact.entry]
+    if reload then
+      reload.missing = fact.missing
     end
   end
   return list

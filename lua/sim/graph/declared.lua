@@ -6,8 +6,6 @@ local checks = require "hearsay.internal.graph.checks"
 local failure = require "sim.base.failure"
 local graph = require "sim.graph"
 local graphs = require "hearsay.internal.graph"
-local json = require "hearsay.json"
-local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local rehearse = require "sim.graph.rehearsal"
 local sources = require "sim.base.sources"
@@ -49,47 +47,54 @@ local sources = require "sim.base.sources"
 
 local declared = {}
 
----@param values table<string, string> the scripts' declarations, by subject, such as "policy"
----@param unused string[]
----@return sim.graph.Policy?
-local function policy_of(values, unused)
-  local other = not values["topology centre"] and values["policy without a star"]
-  return values.policy and { name = other or values.policy, asked = other and values.policy or nil,
-    unused = unused[1] and unused, caveat = values["policy caveat"] }
+--- Returns the facts of one kind, oldest first, as world:declarations does.
+---@alias sim.graph.FactsOf fun(kind: string): table[]
+
+---@param facts_of sim.graph.FactsOf
+---@param kind string
+---@param field string
+---@return any[] # that field of each fact of the kind
+local function values_of(facts_of, kind, field)
+  return lists.map(facts_of(kind), function(fact) return fact[field] end)
 end
 
---- Returns the graphs and the gossip policy that some "has" statements declare.
----@param statements {subject: string, value: string, node: string}[]
----@return sim.graph.Declared
-function declared.read(statements)
-  local found, values, unused = { files = {}, policy_files = {} }, {}, {}
-  for _, statement in ipairs(statements) do
-    local file = statement.subject:match("^topology file (.*)")
-    local option = statement.subject:match("^unused option (.*)")
-    values[statement.subject] = statement.value
-    if option then
-      table.insert(unused, option)
-    elseif file then
-      table.insert(found.files, { name = file, script = statement.value, node = statement.node })
-    elseif statement.subject:find("^policy file ") then
-      table.insert(found.policy_files, statement.subject:match("^policy file (.*)"))
-    elseif statement.subject == "topology" then
-      found.name = statement.value
-    elseif statement.subject == "topology nodes" then
-      found.nodes = kinds.split(statement.value)
-    end
+---@param facts_of sim.graph.FactsOf
+---@return sim.graph.Policy?
+local function policy_of(facts_of)
+  local name = values_of(facts_of, "policy", "name")[1]
+  if not name then
+    return nil
   end
-  found.policy, found.is_replaced = policy_of(values, unused), values["topology replaced"] ~= nil
-  found.is_own = values["own topology"] ~= nil
-  found.is_function = values["topology function"] ~= nil
-  return found
+  local other = not facts_of("topology centre")[1]
+    and values_of(facts_of, "policy without a star", "name")[1]
+  local unused = values_of(facts_of, "unused option", "name")
+  return { name = other or name, asked = other and name or nil, unused = unused[1] and unused,
+    caveat = values_of(facts_of, "policy caveat", "text")[1] }
+end
+
+--- Returns the graphs and the gossip policy that some facts declare.
+---@param facts_of sim.graph.FactsOf
+---@return sim.graph.Declared
+function declared.read(facts_of)
+  return {
+    name = values_of(facts_of, "topology", "name")[1],
+    nodes = values_of(facts_of, "topology table", "ids")[1],
+    files = lists.map(facts_of("topology file"), function(fact)
+      return { name = fact.name, script = fact.script, node = fact.node }
+    end),
+    policy_files = values_of(facts_of, "policy file", "path"),
+    is_own = facts_of("own topology")[1] ~= nil,
+    is_function = facts_of("topology function")[1] ~= nil,
+    is_replaced = facts_of("topology replaced")[1] ~= nil,
+    policy = policy_of(facts_of),
+  }
 end
 
 --- Returns the graphs and the gossip policy that the scripts of a world say they use.
 ---@param world table
 ---@return sim.graph.Declared
 function declared.of(world)
-  return declared.read(world:facts("has"))
+  return declared.read(function(kind) return world:declarations(kind) end)
 end
 
 --- Whether a script does not use the graph that it has chosen: a handler has set other neighbours,
@@ -106,10 +111,9 @@ end
 ---@return sim.graph.Neighbours? # nil if no node has stated any
 function declared.neighbours(world)
   local neighbours = {}
-  for _, statement in ipairs(world:facts("has")) do
-    local built = statement.subject:find("^built graph ") and json.decode(statement.value)
-    if type(built) == "table" and built.number == 1 and type(built.neighbours) == "table" then
-      neighbours[statement.node] = json.array(built.neighbours)
+  for _, built in ipairs(world:declarations("built graph")) do
+    if built.number == 1 and built.neighbours then
+      neighbours[built.node] = built.neighbours
     end
   end
   return next(neighbours) and neighbours or nil
@@ -120,11 +124,8 @@ end
 ---@return integer
 function declared.graph_count(world)
   local count = 0
-  for _, statement in ipairs(world:facts("has")) do
-    local built = statement.subject:find("^built graph ") and json.decode(statement.value)
-    if type(built) == "table" then
-      count = math.max(count, math.tointeger(built.number) or 0)
-    end
+  for _, built in ipairs(world:declarations("built graph")) do
+    count = math.max(count, built.number)
   end
   return count
 end

@@ -1,21 +1,17 @@
 --- Finds out which unusual faults a script claims to survive, such as `new-disk`, so that explore
---- can use them without --also. Hearsay's Lua library makes those claims for the script, and
---- world:facts("has") lists them.
+--- can use them without --also. Hearsay's Lua library makes those claims for the script.
+
+local lists = require "sim.base.lists"
 
 local tolerances = {}
-
-local FILE = "a replaceable file at "
-local FAULTS = { ["replaceable files"] = "new-disk", ["recovery from low memory"] = "low-memory" }
 
 --- Returns the file that each node may lose, for the nodes that have declared one so far.
 ---@param world table
 ---@return table<string, string> # the file name for each node id
 function tolerances.replaceable_files(world)
   local files = {}
-  for _, statement in ipairs(world:facts("has")) do
-    if statement.subject == FILE .. statement.node then
-      files[statement.node] = statement.value
-    end
+  for _, fact in ipairs(world:declarations("replaceable file")) do
+    files[fact.node] = fact.name
   end
   return files
 end
@@ -24,13 +20,7 @@ end
 ---@param world table
 ---@return string[]
 function tolerances.faults(world)
-  local names = {}
-  for _, statement in ipairs(world:facts("has")) do
-    if FAULTS[statement.subject] then
-      table.insert(names, FAULTS[statement.subject])
-    end
-  end
-  return names
+  return lists.map(world:declarations("survived fault"), function(fact) return fact.name end)
 end
 
 return tolerances

@@ -9,19 +9,23 @@ local own = require "cli.program"
 local probe = require "sim.program.probe"
 local sources = require "sim.base.sources"
 local system = require "sim.base.system"
+local worlds = require "hearsay.world"
 
--- Loads a script in a process, and returns what it has declared. core/node/statement.h describes
--- the records that the process prints.
+-- Loads a script in a process, and returns what it has declared.
 ---@param words string[]
 ---@return sim.graph.Declared?
 local function declared_in_process(words)
   local command = lists.append(lists.append(assert(own.words("node")), { "--check", "--" }), words)
   local printed = system.run("HEARSAY_FACTS=1 " .. escape.command(command) .. " </dev/null")
-  local statements = {}
-  for subject, value in (printed or ""):gmatch("\30hearsay: has ([^\31\n]*)\31 = ([^\n]*)") do
-    table.insert(statements, { subject = subject, value = value, node = "n0" })
+  local by_kind = {}
+  for line in (printed or ""):gmatch("[^\n]+") do
+    local fact = worlds.read_declaration(line)
+    if fact then
+      fact.node = "n0"
+      lists.add(by_kind, fact.kind, fact)
+    end
   end
-  return printed and declared.read(statements)
+  return printed and declared.read(function(kind) return by_kind[kind] or {} end)
 end
 
 --- Loads a script, and returns the graph that it declares. Returns nil if it does not load, which

@@ -42,17 +42,19 @@ function hidden_scripts.check(run)
   if run.opts.engine.is_script and not run.opts.mix or not run.opts.engine.is_simulated then
     return
   end
-  local statements = lists.filter(run.world:facts("has"), function(statement)
-    return is_hidden(run, statement.node)
-  end)
-  local files = declared.read(statements).files
+  local function facts_of(kind)
+    return lists.filter(run.world:declarations(kind), function(fact)
+      return is_hidden(run, fact.node)
+    end)
+  end
+  local files = declared.read(facts_of).files
   local lost = with_lost_latencies(run, files)
   if lost then
     warnings.add(run.warnings, hidden_scripts.KIND, lost.name, nil,
       ("its latencies do not apply, %s, or add --topology %s"):format(ADVICE, lost.name))
   end
   local needs_regions = lists.find(files, function(file) return graphs.is_script(file.name) end)
-    or lists.find(statements, function(statement) return statement.subject == "missed regions" end)
+    or facts_of("missed regions")[1]
   if needs_regions and next(run.layout:regions() or {}) then
     warnings.add(run.warnings, hidden_scripts.KIND, "--network " .. run.opts.network, nil,
       "the nodes do not learn their regions, " .. ADVICE)

@@ -20,12 +20,9 @@ function script_codes.from_body(world, body)
   if codes.by_code[err.code] then
     return err
   end
-  for _, statement in ipairs(world:facts("has")) do
-    if statement.subject == "error " .. err.code then
-      local name, meaning = statement.value:match("^(%l[%l%d_]*) (%l+)$")
-      if name then
-        err.name, err.definite, is_named[err] = name, meaning == "definite", true
-      end
+  for _, defined in ipairs(world:declarations("defined error")) do
+    if defined.code == err.code then
+      err.name, err.definite, is_named[err] = defined.name, defined.is_definite, true
     end
   end
   return err

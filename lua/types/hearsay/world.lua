@@ -49,6 +49,11 @@ function world.cover_caller() end
 ---@return table # by file and line, a count
 function world.take_coverage() end
 
+---Reads the typed fact in a line that a process has written to its stderr.
+---@param line string
+---@return table? # its `kind` and its fields; nil if the line has none
+function world.read_declaration(line) end
+
 ---@class hearsay.world.world
 local a_world = {}
 
@@ -524,10 +529,17 @@ function a_world:full_memory(id, is_full) end
 
 ---Returns the statements of one kind that nodes have made, for example with node.claim. Each
 ---subject appears once, with the first statement about it. The oldest statement comes first.
----For "serving", a subject appears once for each node, with that node's latest statement.
----@param kind string "claim", "sometimes", "try", "has" or "serving"
+---@param kind string "claim", "sometimes" or "try"
 ---@return table # array of `{kind, subject, value, file, line, node, time_us, count, has_held}`
 function a_world:facts(kind) end
+
+---Returns the typed facts of one kind that nodes have declared, oldest first.
+---core/node/declaration_kinds.c has the kinds and their fields.
+---
+---Raises on a kind that the simulator does not get
+---@param kind string
+---@return table # array of tables with the kind's fields, and `kind`, `node`, `time_us` and `count`
+function a_world:declarations(kind) end
 
 ---Reports the statements in which nodes have broken their own invariants.
 ---@return table # `count`: the number of such statements. `first`: the first of them, as in world:facts. `earlier`: the claim that `first` contradicts. `full_us`: the time from which new subjects were not checked, for lack of room

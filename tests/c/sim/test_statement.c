@@ -81,8 +81,8 @@ TEST(text_of_a_log_is_never_a_statement_and_arrives_unchanged)
 
 TEST(only_a_record_says_that_a_node_does_not_serve)
 {
-  assert_false(statement_receive(SLICE("hearsay: serving a = false")).has_statement);
-  assert_true(statement_receive(SLICE("\036hearsay: serving a\037 = false")).has_statement);
+  assert_false(statement_receive(SLICE("hearsay: state a = false")).has_statement);
+  assert_true(statement_receive(SLICE("\036hearsay: state a\037 = false")).has_statement);
 }
 
 TEST(facts_keep_the_first_contradiction)
@@ -103,18 +103,18 @@ TEST(facts_keep_the_first_contradiction)
   facts_free(&f);
 }
 
-TEST(facts_keep_whether_each_node_serves_now)
+TEST(facts_keep_the_latest_state_of_each_node)
 {
   static const char n1[] = "n1", n2[] = "n2";
-  struct statement s = {STATEMENT_SERVING, SLICE("disk"), SLICE("true"), SLICE("a.lua"), 1};
+  struct statement s = {STATEMENT_STATE, SLICE("disk"), SLICE("true"), SLICE("a.lua"), 1};
   struct facts f = {0};
   assert_int_equal(facts_take(&f, &s, n1, 1) | facts_take(&f, &s, n2, 1), 0);
   s.value = SLICE("false the disk is full");
   assert_int_equal(facts_take(&f, &s, n1, 2), 0);
-  const struct fact *first = f.oldest[STATEMENT_SERVING];
+  const struct fact *first = f.oldest[STATEMENT_STATE];
   assert_slice(first->statement.value, "false the disk is full");
   assert_slice(first->statement.file, "a.lua");
-  facts_forget_serving(&f, n1);
+  facts_forget_states(&f, n1);
   assert_slice(first->statement.value, "");
   assert_slice(first->next->statement.value, "true");
   assert_null(first->next->next);

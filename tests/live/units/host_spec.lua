@@ -163,7 +163,7 @@ describe("a host of live", function()
     end)
   end)
 
-  -- Runs a program that has answered init, and has stated these values for one of its parts.
+  -- Runs a program that has answered init, and has reported these facts.
   local function state(...)
     local values = { ... }
     if not host.program.child.process then
@@ -172,21 +172,21 @@ describe("a host of live", function()
       host.program.has_answered = true
     end
     function host.program.child.process.err() return table.remove(values, 1) end
-    world.modules["live.core"].diagnostic = function(value) return nil, "serving", "part", value end
+    world.modules["live.core"].diagnostic = function(fact) return nil, fact end
     host.program:take_diagnostics()
   end
 
   it("is overloaded while its program refuses requests, and counts those", function()
-    state("takes live_drain")
+    state({ kind = "takes live_drain" })
     assert.equal("ready", host.program:state())
-    state("refused 7", "refused 5")
+    state({ kind = "overload", refused = 7 }, { kind = "overload", refused = 5 })
     assert.same({ "overloaded", 12 }, { host.program:state(), host.program.refused })
-    state("true")
+    state({ kind = "end of overload" })
     assert.same({ "ready", 12 }, { host.program:state(), host.program.refused })
   end)
 
   it("tells a program that has a queue of requests once that a drain has begun", function()
-    state("takes live_drain")
+    state({ kind = "takes live_drain" })
     host.program:announce_stop()
     host.program:announce_stop()
     assert.same({ "init", "live_drain" }, input)
@@ -205,7 +205,7 @@ describe("a host of live", function()
 
     before_each(function()
       function host.cluster.connection.unsubscribe() end
-      state("catches up")
+      state({ kind = "lag", part = "raft", is_behind = true })
       world.sent = {}
       assert.is_false(takes_any(0))
     end)
@@ -215,7 +215,7 @@ describe("a host of live", function()
       assert.is_false(takes_any(0.1, { state = "ready", is_ready = true }))
       assert.is_false(takes_any(0.9, { state = "overloaded" }))
       assert.equal(2, #world.sent)
-      state("true")
+      state({ kind = "lag", part = "raft", is_behind = false })
       assert.is_true(takes_any(0))
     end)
 

@@ -26,11 +26,8 @@ local READ = { type = "read" }
 
 -- What the node has last told its host about its start.
 local function health(nodes)
-  for _, statement in ipairs(nodes.world:facts("serving")) do
-    if statement.subject == "on_init" then
-      return statement.value
-    end
-  end
+  local outage, lag = nodes.world:declarations("outage")[1], nodes.world:declarations("lag")[1]
+  return outage and outage.why or lag.is_behind and "behind" or "healthy"
 end
 
 describe("a client's request", function()
@@ -50,9 +47,9 @@ describe("a client's request", function()
         node.sleep(2)
         node.on("late", function() return { type = "late_ok" } end)
       end)]])
-    assert.equal("catches up", health(nodes))
+    assert.equal("behind", health(nodes))
     assert.equal("late_ok", nodes:ask("n0", { type = "late" }).type)
-    assert.equal("true", health(nodes))
+    assert.equal("healthy", health(nodes))
   end)
 
   it("gets error 10 after its wait, if it has no handler", function()
@@ -68,9 +65,9 @@ describe("a client's request", function()
     assert.equal(11, err.code)
     assert.matches("^on_init has not returned from .*:4%. If it is a loop, give it to node%.spawn",
       err.text)
-    assert.matches("^false on_init has not returned", health(nodes))
+    assert.matches("^on_init has not returned", health(nodes))
     assert.equal(0, nodes:ask("n0", READ).value)
-    assert.equal("true", health(nodes))
+    assert.equal("healthy", health(nodes))
   end)
 
   it("gets error 11 for good if on_init raises after a wait", function()
@@ -81,7 +78,7 @@ describe("a client's request", function()
         assert.equal(11, err.code)
         assert.matches("a function given to on_init failed", err.text)
       end
-      assert.matches("^false a function given to on_init failed", health(nodes))
+      assert.matches("^a function given to on_init failed", health(nodes))
     end
   end)
 end)
@@ -90,7 +87,7 @@ describe("a start that does not end well", function()
   it("is reported without a request", function()
     local nodes = start_counter("while true do node.sleep(1) end", { strict = false })
     nodes:run(4)
-    assert.matches("^false on_init has not returned", health(nodes))
+    assert.matches("^on_init has not returned", health(nodes))
   end)
 
   it("stops the timers and tasks, which could store a state that was never loaded", function()

@@ -19,7 +19,6 @@ local cluster = require "hearsay.internal.cluster"
 local digest = require "hearsay.digest"
 local host = require "hearsay.host"
 local hashes = require "hearsay.raft.machine.hashes"
-local json = require "hearsay.json"
 local node = require "hearsay"
 local shortage = require "hearsay.raft.machine.shortage"
 local text_parts = require "hearsay.internal.text_parts"
@@ -212,12 +211,12 @@ end
 ---@param index integer
 ---@param lines string[]
 local function reload(self, index, lines)
-  local state, missing, subject = self.state, json.array(), ("%s %d"):format(node.id, index)
+  local state, missing = self.state, {}
   node.log("hearsay: the simulator tries `save` and `load` after entry %d", index)
-  host.declare("a reload at " .. subject, json.encode({ entry = index, saved = shown(lines) }))
+  host.declare("reload", { id = node.id, entry = index, saved = shown(lines) })
   local ok, why = try(self, "load", state.restore, lines, watch_reads(missing))
   if missing[1] then
-    host.declare("fields missing in a reload at " .. subject, json.encode(missing))
+    host.declare("incomplete reload", { id = node.id, entry = index, missing = missing })
   end
   self.note.has_loaded = true
   if ok == nil then

@@ -26,8 +26,8 @@ end
 --- Declares that a durable server survives a lost file and running out of memory, so that the
 --- simulator may inject these faults: see sim.nemesis.tolerances.
 function facts.survives()
-  host.declare("replaceable files", "true")
-  host.declare("recovery from low memory", "true")
+  host.declare("survived fault", "new-disk")
+  host.declare("survived fault", "low-memory")
 end
 
 --- Tells the simulator the last entry that this server has synced to disk. Call it only if this
@@ -40,7 +40,7 @@ end
 function facts.stored(server, term, index)
   if node.is_checked and not is_replaceable and server.rejoin:has_recovered() then
     is_replaceable = true
-    host.declare("a replaceable file at " .. server.id, log.FILE)
+    host.declare("replaceable file", { id = server.id, name = log.FILE })
   end
   if node.is_checked and (term ~= stated_term or index ~= stated_index) then
     host.stored(entries_of(term), index)

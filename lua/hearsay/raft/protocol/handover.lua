@@ -242,7 +242,7 @@ function handover.start(server, guards)
       node.reply(msg, { type = "live_stop_ok", needs_drain = has_other_senders() })
     end)
   end
-  host.report_serving("raft handover", "takes live_stop")
+  host.declare("takes live_stop")
 end
 
 return handover

@@ -172,7 +172,7 @@ local function ask_all(server)
     end
     if #missing ~= reported then
       reported = #missing
-      host.report_serving("raft survey", "needs " .. table.concat(missing, " "))
+      host.declare("wait", { part = "raft", ids = missing })
     end
     if node.now() - began >= QUIET and #missing ~= named then
       named = #missing
@@ -182,7 +182,7 @@ local function ask_all(server)
     end
     answered:wait(server.options.election / 5)
   end
-  host.report_serving("raft survey", "true")
+  host.declare("wait", { part = "raft" })
   return replies
 end
 

@@ -3,7 +3,10 @@
 --- crashed for good, the waiting node is stranded, and the recovery checks demand nothing of it.
 
 local ending = require "sim.diagnosis.ending"
+local format = require "sim.base.format"
 local lists = require "sim.base.lists"
+
+local REASON_COLUMNS = 300
 
 local readiness = {}
 
@@ -13,10 +16,9 @@ local readiness = {}
 ---@return string?
 function readiness.reason(run, node)
   local reasons = {}
-  for _, statement in ipairs(run.world:facts("serving")) do
-    local why = statement.node == node and statement.value:match("^false (.+)")
-    if why then
-      table.insert(reasons, why)
+  for _, outage in ipairs(run.world:declarations("outage")) do
+    if outage.node == node and outage.why and outage.why ~= "" then
+      table.insert(reasons, format.cut(outage.why, REASON_COLUMNS))
     end
   end
   return reasons[1] and table.concat(reasons, "; ")
@@ -30,11 +32,11 @@ function readiness.stranded(run)
   if #live == #run.opts.nodes then
     return stranded
   end
-  for _, statement in ipairs(run.world:facts("serving")) do
-    for id in (statement.value:match("^needs (.*)") or ""):gmatch("%S+") do
+  for _, wait in ipairs(run.world:declarations("wait")) do
+    for _, id in ipairs(wait.ids or {}) do
       local is_gone = lists.contains(run.opts.nodes, id) and not lists.contains(live, id)
-      if is_gone and lists.contains(live, statement.node) then
-        stranded[statement.node] = id
+      if is_gone and lists.contains(live, wait.node) then
+        stranded[wait.node] = id
       end
     end
   end

@@ -52,13 +52,6 @@ local OWN_CLASS = "The result of `merge` must not depend on the order of the sta
   .. "agree if their `state` is equal, or their `value`."
 
 ---@param world table
----@param subject string
----@return boolean
-local function has_declared(world, subject)
-  return lists.find(world:facts("has"), function(fact) return fact.subject == subject end) ~= nil
-end
-
----@param world table
 ---@param id string
 ---@param question string
 ---@return table[]?
@@ -261,7 +254,8 @@ end
 ---@return boolean
 function replicas.applies(run)
   return not run.is_control and run.opts.nodes[2] ~= nil
-    and (has_declared(run.world, "shared replica") or run.opts.converge and not run.rules.contents)
+    and (run.world:declarations("shared replica")[1] ~= nil
+      or run.opts.converge and not run.rules.contents)
 end
 
 --- Compares the objects, and records an incident if they differ for good. See sim.CheckSteps.

@@ -169,11 +169,11 @@ describe("a Raft replica in the simulator", function()
         end
       end }, function(own) own.watch.is_possible = may_watch end)
       commit(host, 1)
-      assert.same({ 1, 1, {} }, { host:count("declare a reload at n0 1", host.facts),
+      assert.same({ 1, 1, 1, {} }, { #host.declared.reload, host.latest("reload").entry,
         host:count("tries `save` and `load` after entry 1"), host.reported })
-      return table.concat(host.facts, " "):match("missing in a reload at n0 1 (%S+)")
+      return (host.latest("incomplete reload") or {}).missing
     end
-    assert.equal('["b","c","d","e","f"]', missing({ a = 1 }, true))
+    assert.same({ "b", "c", "d", "e", "f" }, missing({ a = 1 }, true))
     assert.same({}, { missing({ a = 1 }, false), missing({ 1 }, true), missing(5, true) })
   end)
 
@@ -271,7 +271,9 @@ describe("Raft's facts", function()
     host:ack("n1")
     host:forward(1, "a")
     host:serve(0.3, "n1")
-    for fact, count in pairs({ ["declare replaceable files"] = 1, ["a replaceable file at n0"] = 1,
+    assert.same({ 1, "n0" },
+      { #host.declared["replaceable file"], host.latest("replaceable file").id })
+    for fact, count in pairs({
       ["stored the entries of term 1 1"] = 1, ["stored the entries of term 2 3"] = 1,
       ["term 2 2 n0"] = 1, ["term 2 3 n1"] = 1, ["counted"] = 4, ["term 2 commits anything"] = 1,
       ["term 2 commits entry"] = 2, ["term 1 commits entry 2 false"] = 1,
@@ -293,13 +295,14 @@ describe("Raft's facts", function()
     local function count(host, ...)
       local sum = 0
       for _, text in ipairs({ ... }) do
-        sum = sum + host:count(text, host.facts)
+        sum = sum + host:count(text, host.facts) + #(host.declared[text] or {})
       end
       return sum
     end
-    assert.equal(0, count(bench.leader({ durable = true }), "stored", "counted", "file at",
+    assert.equal(0, count(bench.leader({ durable = true }), "stored", "counted", "replaceable file",
       "commits anything", "committed entry", "the term before"))
-    assert.equal(0, count(bench.leader({}, bench.CHECKED), "stored", "counted", "declare"))
+    assert.equal(0, count(bench.leader({}, bench.CHECKED), "stored", "counted", "survived fault",
+      "replaceable file"))
     local host, server = bench.start({ durable = true }, { before = function(own)
       own.node.is_checked, own.cluster.is_first_start = true, false
     end })
@@ -307,7 +310,7 @@ describe("Raft's facts", function()
     assert.equal(0, count(host, "stored"))
     server.log:set_vote_barrier({ term = 1, index = 1 })
     host:append({})
-    assert.same({ 1, 0 }, { count(host, "stored"), count(host, "file at") })
+    assert.same({ 1, 0 }, { count(host, "stored"), count(host, "replaceable file") })
   end)
 end)
 
@@ -355,8 +358,9 @@ describe("Raft's checks of its invariants", function()
     host:append({ term = 50, entries = bench.entries(1, 7, 7), commit = 1 })
     host:elect()
     for fact, count in pairs({ ["committed entry 1 1"] = 1, ["applied at entry 1 7"] = 1,
-      ["commits anything false"] = 16, ["recovery from low memory true"] = 1 }) do
+      ["commits anything false"] = 16 }) do
       assert.equal(count, host:count(fact, host.facts), fact)
     end
+    assert.same({ "new-disk", "low-memory" }, host.declared["survived fault"])
   end)
 end)

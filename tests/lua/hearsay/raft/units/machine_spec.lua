@@ -461,11 +461,11 @@ describe("a Raft machine's snapshots", function()
     assert.same({ 1, 1 }, { #host.errors, #host.health })
     host:run(19)
     assert.same({ 2, 1 }, { #host.errors, #host.health, host.not_serving })
-    assert.matches("^true raft: snapshots fail.*cannot save the state", host.health[1])
+    assert.matches("^raft: snapshots fail.*cannot save the state", host.health[1])
     assert.not_matches("max%-memory", host.health[1])
     host.list = {}
     host:run(4)
-    assert.same({ 1, "true" }, { server.log.snapshot.index, host.health[2] })
+    assert.same({ 1, "healthy" }, { server.log.snapshot.index, host.health[2] })
     assert.is_false(server.machine:is_snapshot_due())
   end)
 

@@ -24,8 +24,16 @@ local function saving(state, earlier, options, fields)
   end }))
 end
 
-local function reported(host, part)
-  return tonumber((host.parts[part or "raft health"] or ""):match("the data of snapshot (%d+)"))
+local function snapshot_in(text)
+  return tonumber((text or ""):match("the data of snapshot (%d+)"))
+end
+
+local function reported(host)
+  return snapshot_in(host.problems["raft health"])
+end
+
+local function noted(host)
+  return snapshot_in((host.latest("note") or {}).text)
 end
 
 local NEW, OLD = { sum = 1, tips = { 2 } }, { sum = 1 }
@@ -49,7 +57,7 @@ describe("A changed script that does not raise its version", function()
       closed = false }
     local host = deployed(after, before, { version = 0 })
     assert.same({ 1, before, {} },
-      { reported(host, "raft note"), host:copy("snapshot 1"), host.health, host.not_serving })
+      { noted(host), host:copy("snapshot 1"), host.health, host.not_serving })
   end)
 
   it("may save the time, but lose nothing beside it", function()
@@ -96,7 +104,7 @@ describe("A changed script that does not raise its version", function()
     local before = { { 1, "a" }, { 2, "b" } }
     local host = saving({ { 1, "b" }, { 2, "a" } }, commit(saving(before), 1), { version = false })
     assert.same({ 1, before, {} },
-      { reported(host, "raft note"), host:copy("snapshot 1"), host.health, host.not_serving })
+      { noted(host), host:copy("snapshot 1"), host.health, host.not_serving })
     assert.same({ false }, { host.server.machine.guards.rescue:alters_data(),
       host.server.machine.guards.rescue.checked.defaults })
   end)
@@ -205,7 +213,7 @@ describe("A script of a higher version that changes the data of its Raft snapsho
 
   it("is unhealthy, also after a later change", function()
     local host = saving(OLD, commit(saving(NEW), 1))
-    assert.same({ 1 }, { reported(host), reported(host, "raft note") })
+    assert.same({ 1 }, { reported(host), noted(host) })
     host = saving({}, commit(host, 2))
     assert.same({ 1, OLD }, { reported(host, "raft health"), host:copy("snapshot 2") })
   end)
@@ -214,12 +222,13 @@ describe("A script of a higher version that changes the data of its Raft snapsho
     for field, after in pairs({ tips = OLD, sum = { sum = 0, tips = { 2 } },
       total = { sum = 1, tips = { 2 }, empty = {}, total = 0 } }) do
       assert.matches(('in the field "%s"'):format(field),
-        saving(after, commit(saving(NEW), 1)).parts["raft health"])
+        saving(after, commit(saving(NEW), 1)).problems["raft health"])
     end
   end)
 
   it("is told of no field in a list", function()
-    assert.not_matches("in the field", saving({ 2 }, commit(saving({ 1 }), 1)).parts["raft health"])
+    assert.not_matches("in the field",
+      saving({ 2 }, commit(saving({ 1 }), 1)).problems["raft health"])
   end)
 
   it("is told of no field if the search for it fails", function()
@@ -229,7 +238,7 @@ describe("A script of a higher version that changes the data of its Raft snapsho
       return assert(saves == 1) and OLD
     end
     local host = saving(OLD, commit(saving(NEW), 1), { save = save })
-    assert.matches("when it loaded it%. ", host.parts["raft health"])
+    assert.matches("when it loaded it%. ", host.problems["raft health"])
   end)
 
   it("may reorder rows, and add an empty table", function()
@@ -247,7 +256,7 @@ describe("A script of a higher version that changes the data of its Raft snapsho
     local first = commit(in_parts({ { a = 1 }, { b = 2 } }), 1)
     assert.is_nil(reported(in_parts({ { a = 1, b = 2 } }, first)))
     assert.equal(1, reported(in_parts({ { a = 1 } }, first)))
-    assert.not_matches("in the field", in_parts({ { a = 3 } }, first).parts["raft health"])
+    assert.not_matches("in the field", in_parts({ { a = 3 } }, first).problems["raft health"])
   end)
 
   it("is checked once for each script", function()
@@ -323,8 +332,8 @@ describe("A script of a higher version that changes the data of its Raft snapsho
     local host = saving(OLD, commit(saving(NEW), 1), { save = error })
     assert.equal(1, host:count("warning raft: cannot check"))
     host = saving(OLD, host, nil, { is_full = true })
-    assert.matches("It has no copy: .*full", host.parts["raft health"])
-    assert.matches("has a copy", saving(OLD, host).parts["raft health"])
+    assert.matches("It has no copy: .*full", host.problems["raft health"])
+    assert.matches("has a copy", saving(OLD, host).problems["raft health"])
   end)
 
   it("is reported before its copy is synced, and says if that fails", function()
@@ -333,7 +342,7 @@ describe("A script of a higher version that changes the data of its Raft snapsho
     host:part(7, bench.snapshot_text(NEW))
     assert.equal(7, reported(host))
     host:run(0.2)
-    assert.matches("no copy: .*no sync", host.parts["raft health"])
+    assert.matches("no copy: .*no sync", host.problems["raft health"])
     assert.is_true(host.has_abandoned)
     host:part(8, bench.snapshot_text(OLD))
     host:run(0.2)

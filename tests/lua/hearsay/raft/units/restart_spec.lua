@@ -323,7 +323,7 @@ describe("Raft's memory of its group", function()
   it("warns at each start without a majority of the ids", function()
     local host = alone(alone(commit(start(), 2)))
     assert.equal(1, host:count("warning raft: this node runs without a majority of its group"))
-    assert.matches("^true raft: .*%(n1 n2 n0%)", host.health[1])
+    assert.matches("^raft: .*%(n1 n2 n0%)", host.health[1])
     assert.equal(1, #start(start(nil, { count = 4 }), { count = 2 }).health)
   end)
 

@@ -209,15 +209,15 @@ describe("a Raft leader with a newer script", function()
         end
       end
     end
-    return host.parts["raft note"]
+    return (host.latest("note") or {}).text
   end
 
   it("invariant 17: logs the lowest version of all, and names whom it waits for", function()
     local host = leader(3)
     assert.matches("version 0; version 3 waits for n2$", serve(host, { n1 = 3, n2 = false }))
     assert.matches("version 2; version 4 waits for n0 n2$", serve(host, { n1 = 4, n2 = 2 }))
-    assert.equal("true", serve(host, { n1 = 3, n2 = 3 }))
-    assert.equal("true", serve(host, { n1 = 3 }))
+    assert.is_nil(serve(host, { n1 = 3, n2 = 3 }))
+    assert.is_nil(serve(host, { n1 = 3 }))
     assert.same({ 1, "0>2", "2>3" }, host.list)
   end)
 
