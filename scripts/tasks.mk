@@ -317,7 +317,7 @@ test-cut-links: ## cut the links between three hosts with real servers, in names
 	@$(MAKE) -s all
 	@. scripts/env && scripts/isolated tests/live/hosts run ./node --lua tests/live/cut_links.lua
 
-test-compatibility: ## check the last release's programs, and stored data of every format (ONLY=text; UPDATE=1: record)
+test-compatibility: ## check the last release's programs, and stored data of every format (ONLY=text; QUICK=1; UPDATE=1: record)
 	@scripts/deps build
 	@$(MAKE) -s all
 	@. scripts/env && scripts/isolated ./node --lua tests/project/compatibility/releases/main.lua "$(ONLY)"

@@ -4,7 +4,8 @@
 --     ./node --lua tests/project/compatibility/releases/main.lua [TEXT]
 --
 -- TEXT selects the checks by their titles, such as "7dc08c2d names". Each check runs in a process
--- of its own, which gets the commit and the check's name in place of TEXT.
+-- of its own, which gets the commit and the check's name in place of TEXT. QUICK=1 leaves out the
+-- checks that need a build of the release.
 --
 -- Each check is a file of this folder. A check of programs is a function. It gets the built last
 -- release (release.lua), reports each difference with release:expect, and returns a sentence about
@@ -17,11 +18,14 @@ local stored = dofile("tests/project/compatibility/releases/stored.lua")
 -- The slowest checks come first.
 local PROGRAM_CHECKS = { "examples", "new", "scripts", "reference", "policies", "shrunk",
   "styles", "mixed", "names", "options", "topics" }
+-- These only read the release's files, or what it was recorded to do.
+local WITHOUT_BUILD = { "reference", "styles", "names" }
 local DATA_CHECKS = { "disks", "rescue", "runs", "remembered", "links", "buckets", "hosts" }
 
 -- How many processes run side by side. Some checks mostly wait, so there are more than processors.
 local JOBS = 2 * tonumber(shell.output("getconf _NPROCESSORS_ONLN"))
 local IS_UPDATING = (os.getenv("UPDATE") or "") ~= ""
+local IS_QUICK = (os.getenv("QUICK") or "") ~= "" and not IS_UPDATING
 
 local function report(title, faults, summary)
   print(("%-4s %s: %s"):format(faults[1] and "FAIL" or "ok", title, summary))
@@ -33,7 +37,7 @@ end
 local function run_check(commit, name, is_recording)
   local check = dofile("tests/project/compatibility/releases/" .. name .. ".lua")
   local is_data = type(check) == "table"
-  local release = is_data and not is_recording and releases.open_unbuilt(commit)
+  local release = is_data and not is_recording and releases.open_archived(commit)
     or releases.open(commit)
   release:begin(name)
   local run = not is_data and check or is_recording and stored.record or stored.read
@@ -57,8 +61,11 @@ local only, last = arg[1] or "", releases.last()
 
 -- An archive is recorded only if TEXT is its whole title, so that none is replaced by accident.
 for _, name in ipairs(DATA_CHECKS) do
-  if IS_UPDATING and only == last .. " " .. name and not run_check(last, name, true) then
-    os.exit(false)
+  if IS_UPDATING and only == last .. " " .. name then
+    releases.build(last)
+    if not run_check(last, name, true) then
+      os.exit(false)
+    end
   end
 end
 
@@ -72,10 +79,10 @@ local function add(commit, name)
 end
 
 if releases.is_in_history(last) then
-  for _, name in ipairs(PROGRAM_CHECKS) do
+  for _, name in ipairs(IS_QUICK and WITHOUT_BUILD or PROGRAM_CHECKS) do
     add(last, name)
   end
-  if jobs[1] then
+  if jobs[1] and not IS_QUICK then
     releases.build(last)
   end
 elseif releases.has_history() then
