@@ -16,7 +16,7 @@ jobs:
     container:
       image: debian:12
       options: --privileged # for the network namespace of the tests
-    timeout-minutes: 60
+    timeout-minutes: 75 # as .ci/jobs gives the step `maelstrom`
     env:
       HEARSAY_CI: 1 # fail if the tests cannot be isolated
     steps:

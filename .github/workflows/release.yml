@@ -17,7 +17,7 @@ jobs:
     container:
       image: debian:12
       options: --privileged # for the network namespace of the tests
-    timeout-minutes: 30
+    timeout-minutes: 55 # as .ci/jobs gives the step `dist`
     env:
       HEARSAY_CI: 1 # fail if the tests cannot be isolated
     steps:
@@ -34,7 +34,7 @@ jobs:
           path: build/dist/*
   macos:
     runs-on: macos-26
-    timeout-minutes: 45
+    timeout-minutes: 190 # the preparations, and the steps test, slow-specs, full-specs and dist
     steps:
       - uses: actions/checkout@v7
       - name: Install what the tests need

@@ -6,7 +6,7 @@ jobs:
     container:
       image: debian:12
       options: --privileged # for the supervisor, and the network namespace of the tests
-    timeout-minutes: 90
+    timeout-minutes: 90 # the compiler, the preparations, and the limits of the longest lane in .ci/steps
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends binutils ca-certificates curl git libc6-dev make
       - uses: actions/checkout@v7
