@@ -99,7 +99,7 @@ describe("a built-in policy", function()
       local _, why = pcall(testing.start,
         ('require("hearsay.gossip").start({ policy = %q, windwo = 1 })'):format(name))
       local known = why:match("unknown option windwo; known are (.*)"):gsub(",", "")
-      for _, common in ipairs({ "durable", "policy", "topology" }) do
+      for _, common in ipairs({ "durable", "name", "policy", "topology" }) do
         assert.matches(common, known)
         known = known:gsub(common .. " ?", "")
       end
