@@ -76,6 +76,14 @@ describe("scripts/test", function()
     assert.matches("@3/3 .*\n14 passed, 0 failed\n$", sh:run(command_for("split_spec.lua")).out)
   end)
 
+  it("runs each test of a split spec once, although pairs() defines them", function()
+    sh:write("pairs_spec.lua", "-- #split slow 4\nfor name in pairs(string) do "
+      .. 'it(name, function() print("ran " .. name) end) end')
+    assert.equal(0, sh:run(command_for("pairs_spec.lua")).status)
+    assert.equal("1\n", sh:run("grep -ho 'ran .*' results/*.log | sort | uniq -c "
+      .. "| awk '{ print $1 }' | uniq", { cwd = sh.folder }).out)
+  end)
+
   it("points out a part that takes too much processor time, and lets it pass", function()
     sh:write("runner", (shell.read("scripts/test"):gsub("\nMAX_CPU_S=180\n", "\nMAX_CPU_S=-1\n")))
     sh:write("long", "#!/bin/sh\necho 1..1; echo ok 1 - a\n")
