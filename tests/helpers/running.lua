@@ -6,6 +6,7 @@
 --     program:expect("init_ok")
 
 local shell = dofile("tests/helpers/shell.lua")
+local system = require "system" -- comes with busted
 
 local PATIENCE_S = 120
 
@@ -46,7 +47,7 @@ function Running:expect(pattern)
       self.read_bytes = last
       return output:sub(first, last)
     end
-    os.execute("sleep 0.01")
+    system.sleep(0.01)
   until os.time() > deadline
   error(("no %q after:\n%s"):format(pattern, self:output():sub(-2000)), 2)
 end

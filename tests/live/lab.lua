@@ -4,6 +4,7 @@
 --     local server = lab.serve("name", "-js")
 
 local json = require "hearsay.json"
+local machine = require "hearsay.machine"
 local shell = dofile("tests/helpers/shell.lua")
 
 return function(sh)
@@ -24,7 +25,7 @@ return function(sh)
       if found then
         return found
       end
-      os.execute("sleep 0.1")
+      machine.wait(0.1)
     end
     error(what .. " did not happen:\n"
       .. shell.output("cd " .. sh.folder .. "; tail *.out | cut -c 1-500"))

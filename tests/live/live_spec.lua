@@ -2,6 +2,7 @@
 -- ./live with a server of its own. It needs nats-server, and ./live needs the library of NATS.
 
 local json = require "hearsay.json"
+local machine = require "hearsay.machine"
 local shell = dofile("tests/helpers/shell.lua")
 
 describe("./live", function()
@@ -38,7 +39,7 @@ describe("./live", function()
       if ask(cluster, "n0", '{"type": "live_status"}').out:find('"is_ready":true') then
         return
       end
-      os.execute("sleep 0.1")
+      machine.wait(0.1)
     end
     error("it does not run: " .. sh:read(cluster .. 0) .. sh:read("server/log"))
   end
