@@ -2,7 +2,8 @@
 -- with the file. UPDATE=1 rewrites the files. Each screen in a terminal must also follow the rules
 -- of rules.lua, both as it is recorded and at another width.
 --
--- #split slow 5
+-- #split slow 4
+-- #split full 3
 
 local recording = dofile("tests/sim/screens/recording.lua")
 local rules = dofile("tests/sim/screens/rules.lua")
@@ -13,11 +14,13 @@ local workloads = require "sim.workloads"
 local FOLDER = "tests/sim/screens/recorded/"
 local QUICK = { echo_passes = true, read_raises = true }
 
--- These take seconds. Cheaper files try the same commands at other widths in the landing check.
-local COSTLY = { broadcast_storm = true, broadcast_passes = true, broadcast_edited = true,
-  broadcast_within_limits = true, endless_loop = true }
-
 local WIDTHS = { 40, 52, 64, 72, 120 } -- each file is also tried at one of these widths
+
+-- The screens share their layout code, so the landing check tries only these files at another
+-- width. Together they have every command and every width. The full tier tries all other files.
+local SAMPLES = { "broadcast_no_handler", "compare_choices", "echo_wrong", "long_error",
+  "broadcast_error_loses", "echo_passes", "kafka_apart", "counter_partition", "syntax_error",
+  "broadcast_too_slow", "counter_error_and_wrong", "register_apart", "txn_apart" }
 
 local has_terminal = recording.has_terminal()
 local NO_TERMINAL = "needs the program script of util-linux, for a terminal"
@@ -68,7 +71,7 @@ for _, file in ipairs(shell.lines(shell.output("ls " .. FOLDER) .. "\n")) do
     end
 
     local columns = WIDTHS[#name % #WIDTHS + 1]
-    local tier = COSTLY[name] and "#full" or "#slow"
+    local tier = lists.contains(SAMPLES, name) and "#slow" or "#full"
     it(("in a terminal of %d columns, with colours %s"):format(columns, tier), function()
       if not has_terminal then
         return pending(NO_TERMINAL)
