@@ -19,10 +19,11 @@ local SCRIPTS = {
 }
 
 -- Published solutions: messages per operation, and the most milliseconds. Ours, by policy and
--- window, needs fewer messages within that time.
+-- window, needs fewer messages within that time. The landing check has one point of each policy.
 local PUBLISHED = {
-  { 14.7, 102, "direct", 0 }, { 13.7, 133, "direct", 0.033 }, { 22, 209, "direct", 0.1 },
-  { 5.86, 354, "hub", 0.2 }, { 2.48, 628, "hub", 0.5 }, { 1.74, 1078, "hub", 0.8 },
+  { 14.7, 102, "direct", 0, " #full" }, { 13.7, 133, "direct", 0.033, "" },
+  { 22, 209, "direct", 0.1, " #full" }, { 5.86, 354, "hub", 0.2, " #full" },
+  { 2.48, 628, "hub", 0.5, "" }, { 1.74, 1078, "hub", 0.8, " #full" },
 }
 
 -- The sizes of the runs with partitions, by the end of their test's name.
@@ -70,8 +71,8 @@ end
 
 describe("broadcast", function()
   for _, point in ipairs(PUBLISHED) do
-    local messages, most, policy, window = table.unpack(point)
-    it(("beats %g messages within %d ms by %s"):format(messages, most, policy), function()
+    local messages, most, policy, window, tier = table.unpack(point)
+    it(("beats %g messages within %d ms by %s"):format(messages, most, policy) .. tier, function()
       local result = bench.edited(HUB, "local policy = ",
         ("local policy = { policy = %q, window = %g }"):format(policy, window), TASK)
       local ours, _, latest = bench.figures(result)
@@ -83,18 +84,20 @@ describe("broadcast", function()
   for script, limits in pairs({
     [HUB] = { 30, 400, 600 }, ["challenges/broadcast_3e.lua"] = { 20, 1000, 2000 },
   }) do
-    it(script .. " holds the limits of its challenge on a busy machine", function()
-      for seed = 1, 3 do
-        local result = bench.valid(script,
-          TASK .. "--nemesis pause --nemesis-interval 0.03 --seed " .. seed)
-        for i, figure in ipairs({ bench.figures(result) }) do
-          bench.at_most(limits[i], figure, "figure " .. i, result)
+    for tier, seeds in pairs({ [""] = { 1, 1 }, [", with more seeds #full"] = { 2, 3 } }) do
+      it(script .. " holds the limits of its challenge on a busy machine" .. tier, function()
+        for seed = seeds[1], seeds[2] do
+          local result = bench.valid(script,
+            TASK .. "--nemesis pause --nemesis-interval 0.03 --seed " .. seed)
+          for i, figure in ipairs({ bench.figures(result) }) do
+            bench.at_most(limits[i], figure, "figure " .. i, result)
+          end
         end
-      end
-    end)
+      end)
+    end
   end
 
-  for tier, seeds in pairs({ [""] = { 1, 3 }, [", with more seeds #full"] = { 4, 20 } }) do
+  for tier, seeds in pairs({ [""] = { 1, 1 }, [", with more seeds #full"] = { 2, 20 } }) do
     it("of 3e repairs 5% loss quickly, for one message an operation" .. tier, function()
       for seed = seeds[1], seeds[2] do
         local result = bench.valid("challenges/broadcast_3e.lua",

@@ -9,8 +9,8 @@ local SCRIPT = "challenges/kafka_5b.lua"
 local TASK = "--node-count 2 --rate 1000 --concurrency 2n --time-limit 10 "
 
 describe("kafka_5b", function()
-  for seed = 1, 2 do
-    it("needs at most 1.4 server messages an operation, seed " .. seed, function()
+  for seed, tier in ipairs({ "", ", with another seed #full" }) do
+    it("needs at most 1.4 server messages an operation" .. tier, function()
       local run = bench.valid(SCRIPT, TASK .. "--seed " .. seed)
       bench.at_most(1.4, run.results.net.servers["msgs-per-op"], "messages per operation", run)
       bench.at_most(50, kafka_lab.lag(run, "1"), "the most that a poll lags", run)
@@ -18,14 +18,16 @@ describe("kafka_5b", function()
     end)
   end
 
-  it("survives slow services, loss, duplicates, partitions, and kills", function()
-    for seed = 1, 2 do
-      local options = "--node-count 3 --rate 100 --concurrency 4n --time-limit 20 --latency 10 "
-        .. "--seed " .. seed
-      bench.valid(SCRIPT, options .. " --nemesis partition,loss,duplicate,reorder")
-      bench.valid(SCRIPT, options .. " --nemesis kill,pause,spike")
-    end
-  end)
+  for tier, seeds in pairs({ [""] = { 1, 1 }, [", with more seeds #full"] = { 2, 2 } }) do
+    it("survives slow services, loss, duplicates, partitions, and kills" .. tier, function()
+      for seed = seeds[1], seeds[2] do
+        local options = "--node-count 3 --rate 100 --concurrency 4n --time-limit 20 --latency 10 "
+          .. "--seed " .. seed
+        bench.valid(SCRIPT, options .. " --nemesis partition,loss,duplicate,reorder")
+        bench.valid(SCRIPT, options .. " --nemesis kill,pause,spike")
+      end
+    end)
+  end
 
   it("works with one node and with five that contend", function()
     bench.valid(SCRIPT, "--node-count 1 --rate 50 --time-limit 10 --latency 20")

@@ -22,12 +22,14 @@ describe("kafka_5c", function()
     end)
   end
 
-  it("survives loss, duplicates, late messages and pauses", function()
-    for seed = 1, 2 do
-      bench.valid(SCRIPT, FAULTS .. "--nemesis partition,loss,duplicate,reorder --seed " .. seed)
-      bench.valid(SCRIPT, FAULTS .. "--nemesis one-way,pause,spike,skew --seed " .. seed)
-    end
-  end)
+  for tier, seeds in pairs({ [""] = { 1, 1 }, [", with more seeds #full"] = { 2, 2 } }) do
+    it("survives loss, duplicates, late messages and pauses" .. tier, function()
+      for seed = seeds[1], seeds[2] do
+        bench.valid(SCRIPT, FAULTS .. "--nemesis partition,loss,duplicate,reorder --seed " .. seed)
+        bench.valid(SCRIPT, FAULTS .. "--nemesis one-way,pause,spike,skew --seed " .. seed)
+      end
+    end)
+  end
 end)
 
 for _, script in ipairs({ SCRIPT, DURABLE }) do

@@ -45,7 +45,7 @@ for _, script in ipairs({ LIN_KV, LISTS }) do
       end
     end)
 
-    for tier, seeds in pairs({ [""] = { 1, 3 }, [", with more seeds #full"] = { 4, 10 } }) do
+    for tier, seeds in pairs({ [""] = { 1, 1 }, [", with more seeds #full"] = { 2, 10 } }) do
       it("stays right through kills, partitions, pauses and wrong clocks, from its disk" .. tier,
         function()
           survives(script, " durable=true", seeds, "kill,partition,pause,skew --converge")
@@ -60,19 +60,30 @@ for _, script in ipairs({ LIN_KV, LISTS }) do
 end
 
 describe("lin-kv by Raft", function()
-  for tier, seeds in pairs({ [""] = 3, [", with more seeds #full"] = 8 }) do
-    it("answers most operations through faults" .. tier, function()
-      for faults, least in pairs({ spike = 0.98, partition = 0.75,
-        ["partition,loss,duplicate,reorder,spike,one-way"] = 0.7 }) do
-        local sum = 0
-        for seed = 1, seeds do
-          sum = sum + answered(bench.run(LIN_KV, ("-w lin-kv %s--nemesis-interval 3 --nemesis %s "
-            .. "--seed %d"):format(LOAD, faults, seed)))
-        end
-        assert(sum / seeds > least, ("%s: %g"):format(faults, sum / seeds))
+  local ALL = "partition,loss,duplicate,reorder,spike,one-way"
+  local MIN_SHARES = { spike = 0.98, partition = 0.75, [ALL] = 0.7 }
+
+  -- Checks the mean share of answers, over the first three seeds and over all of them.
+  local function answers_most(faults, seeds)
+    local sum = 0
+    for seed = 1, seeds do
+      sum = sum + answered(bench.run(LIN_KV, ("-w lin-kv %s--nemesis-interval 3 --nemesis %s "
+        .. "--seed %d"):format(LOAD, faults, seed)))
+      if seed == 3 or seed == seeds then
+        assert(sum / seed > MIN_SHARES[faults], ("%s: %g"):format(faults, sum / seed))
       end
-    end)
+    end
   end
+
+  it("answers most operations through faults", function()
+    answers_most(ALL, 3)
+  end)
+
+  it("answers most operations through each kind of faults, with more seeds #full", function()
+    for faults in pairs(MIN_SHARES) do
+      answers_most(faults, 8)
+    end
+  end)
 
   it("tells keys and values apart as JSON does", function()
     local nodes = testing.start(LIN_KV, { nodes = 3 })
@@ -108,7 +119,11 @@ describe("the service lin-kv", function()
   it("costs two messages an operation, and its nodes may be killed", function()
     local run = bench.valid(SERVICE, "-w lin-kv " .. LOAD)
     bench.at_most(2, run.results.net.servers["msgs-per-op"], "messages an operation", run)
-    survives(SERVICE, "", { 1, 5 }, "kill,partition,pause,loss")
+    survives(SERVICE, "", { 1, 1 }, "kill,partition,pause,loss")
+  end)
+
+  it("survives that with more seeds #full", function()
+    survives(SERVICE, "", { 2, 5 }, "kill,partition,pause,loss")
   end)
 end)
 
@@ -116,9 +131,14 @@ describe("list-append by a root pointer", function()
   it("is right, and refuses few", function()
     local run = bench.valid(ROOT, WORKLOADS[ROOT] .. LOAD)
     assert(run.results.availability["ok-fraction"] > 0.95)
-    survives(ROOT, "", { 1, 6 }, "kill,partition,pause")
-    survives(ROOT, "", { 1, 6 }, "loss,duplicate,reorder,spike")
   end)
+
+  for tier, seeds in pairs({ [""] = { 1, 1 }, [", with more seeds #full"] = { 2, 6 } }) do
+    it("stays right through faults" .. tier, function()
+      survives(ROOT, "", seeds, "kill,partition,pause")
+      survives(ROOT, "", seeds, "loss,duplicate,reorder,spike")
+    end)
+  end
 
   it("refuses a transaction when other nodes are always faster, and has done nothing", function()
     local nodes = testing.start(ROOT, { nodes = 1, latency = 5, args = { "tries=2" } })

@@ -19,8 +19,8 @@ describe("once memory is back, without a restart,", function()
     "broadcast_3e.lua durable=true", "broadcast_3e.lua topology=ring",
     "kafka_5b.lua --concurrency 2n --converge", "g_counter_4.lua -w g-counter",
     "lin_kv.lua durable=true -w lin-kv --concurrency 2n" }) do
-    it(script .. " recovers", function() check(script, 1, 4) end)
-    it(script .. " recovers in many seeds #full", function() check(script, 5, 40) end)
+    it(script .. " recovers", function() check(script, 1, 1) end)
+    it(script .. " recovers in many seeds #full", function() check(script, 2, 40) end)
   end
 end)
 

@@ -24,13 +24,12 @@ local function ask(nodes, id, text)
 end
 
 -- Defines a test of many seeds. `body` gets a function that judges the runs of the seeds up to a
--- count. The landing check has the first third of those seeds, and the full tier has the others.
+-- count. The landing check has the first of those seeds, and the full tier has the others.
 local function it_with_seeds(name, body)
   for tier, is_first in pairs({ [""] = true, [", with more seeds #full"] = false }) do
     it(name .. tier, function()
       body(function(count, script, options, judge)
-        local few = math.ceil(count / 3)
-        for seed = is_first and 1 or few + 1, is_first and few or count do
+        for seed = is_first and 1 or 2, is_first and 1 or count do
           judge(bench.run(script, options .. "--seed " .. seed))
         end
       end)

@@ -25,14 +25,16 @@ describe("unique_ids_2", function()
           .. "--nemesis partition --nemesis-interval 2")
       end)
 
-      it("hands out other ids after a restart, and where clocks are wrong", function()
-        for seed = 1, 5 do
-          bench.valid(script, "--node-count 5 --rate 200 --time-limit 20 --nemesis-interval 2 "
-            .. "--nemesis kill --seed " .. seed)
-          bench.valid(script, "--node-count 5 --rate 200 --time-limit 20 --nemesis-interval 2 "
-            .. "--nemesis pause,skew --seed " .. seed)
-        end
-      end)
+      for tier, seeds in pairs({ [""] = { 1, 1 }, [", with more seeds #full"] = { 2, 5 } }) do
+        it("hands out other ids after a restart, and with wrong clocks" .. tier, function()
+          for seed = seeds[1], seeds[2] do
+            bench.valid(script, "--node-count 5 --rate 200 --time-limit 20 --nemesis-interval 2 "
+              .. "--nemesis kill --seed " .. seed)
+            bench.valid(script, "--node-count 5 --rate 200 --time-limit 20 --nemesis-interval 2 "
+              .. "--nemesis pause,skew --seed " .. seed)
+          end
+        end)
+      end
     end)
   end
 

@@ -8,7 +8,8 @@ local N = 25
 local TASK = "--node-count 25 --rate 100 --time-limit 20 --latency 100 --availability total "
 
 -- At most: messages per operation, the median and the most milliseconds until a value is stable,
--- and how many messages a second an idle cluster sends.
+-- and how many messages a second an idle cluster sends. The landing check measures each script only
+-- with its default arguments.
 local VARIANTS = {
   { "tree4_queue", 25.5, 420, 520, 0 },
   { "star_retry", 25.5, 200, 220, 0 },
@@ -32,7 +33,9 @@ for _, variant in ipairs(VARIANTS) do
   local script = path(name)
 
   describe(script, function()
-    it("brings values everywhere in time, at its price", function()
+    local tier = name:find(" ") and " #full" or ""
+
+    it("brings values everywhere in time, at its price" .. tier, function()
       local run = bench.valid(script, TASK)
       local per_op, middle, latest = bench.figures(run)
       bench.at_most(messages, per_op, "messages per operation", run)

@@ -179,7 +179,7 @@ describe("the bucket of a cluster", function()
     assert.equal(0, check_at_limit(cluster, "the stream's max_bytes"))
   end)
 
-  it("loses no key at max_bytes with three replicas", function()
+  it("loses no key at max_bytes with three replicas #full", function()
     local cluster = clustered("bytes3", 3)
     cluster:boot("b", "--cluster first"):said(" runs\n") -- the servers have a leader
     set_stream(cluster, "CREATE", "demo", { max_bytes = 10000, num_replicas = 3 })
@@ -193,7 +193,7 @@ describe("the bucket of a cluster", function()
     assert.equal(0, check_at_limit(cluster, "the account's storage limit"))
   end)
 
-  it("loses no key at the account's limit for one stream", function()
+  it("loses no key at the account's limit for one stream #full", function()
     local cluster = configured("each", [[
       accounts { A { jetstream { disk_max_stream_bytes: 10000 },
         users = [{ user: a, password: a }] } }

@@ -127,7 +127,7 @@ end)
 describe("the bench finds nothing wrong with", function()
   for _, case in ipairs(right) do
     local name = ("%s as %s %s"):format(case[1], case[2], case[3]:match("%-%-nemesis %S+") or "")
-    for tier, seeds in pairs({ [""] = { 1, 5 }, [", with more seeds #full"] = { 6, SEEDS } }) do
+    for tier, seeds in pairs({ [""] = { 1, 1 }, [", with more seeds #full"] = { 2, SEEDS } }) do
       it(name .. tier, function()
         for seed = seeds[1], seeds[2] do
           local one = run("right", case, seed)

@@ -1,4 +1,5 @@
 -- #slow
+-- #split full 3
 -- No value is stranded after a restart or a failover. The storms of silence_spec.lua restart a node
 -- without a disk only if it takes no add, while these restart any node (restart_trial.lua). If all
 -- nodes run after a storm, they must also stop sending, unless their policy never rests. SEEDS sets
@@ -8,8 +9,8 @@ local sorted = require "hearsay.sorted"
 local subjects = dofile("tests/lua/protocols/silence/restart_subjects.lua")
 local trial = dofile("tests/lua/protocols/silence/restart_trial.lua")
 
-local FEW_SEEDS = 5
-local MORE_SEEDS = tonumber(os.getenv("SEEDS")) or 50
+local FEW_SEEDS = 2
+local MORE_SEEDS = tonumber(os.getenv("SEEDS")) or 53
 
 ---@param subject silence.RestartSubject
 ---@param first integer

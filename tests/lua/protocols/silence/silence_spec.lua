@@ -1,5 +1,4 @@
 -- #slow
--- #split slow 2
 -- #split full 34
 -- The rule of hearsay.gossip.link, for every protocol of the library: while a node lacks a value
 -- that it should get, a timer or a round will send that value.
@@ -13,8 +12,8 @@
 local subjects = dofile("tests/lua/protocols/silence/subjects.lua")
 local trial = dofile("tests/lua/protocols/silence/trial.lua")
 
-local FEW_SEEDS = 3
-local MORE_SEEDS = tonumber(os.getenv("SEEDS")) or 60
+local FEW_SEEDS = 1
+local MORE_SEEDS = tonumber(os.getenv("SEEDS")) or 62
 -- These subjects take more seeds in the landing check, since they show a link's mistakes soonest.
 local SEEDS_BY_NAME = { hub = 20, ["hub with long rounds"] = 200 }
 
