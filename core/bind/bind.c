@@ -8,19 +8,29 @@ enum { METHODS_SLOT = 1 };
 
 void bind_new_type(lua_State *L, const char *name, const luaL_Reg *meta, const luaL_Reg *methods)
 {
-  static const luaL_Reg none[] = {{nullptr, nullptr}};
   luaL_newmetatable(L, name); // metatable
-  lua_pushvalue(L, -1);       // an upvalue of each function: see bind_check_self
-  luaL_setfuncs(L, meta == nullptr ? none : meta, 1);
-  lua_newtable(L); // metatable methods
-  lua_pushvalue(L, -2);
-  luaL_setfuncs(L, methods, 1);
+  lua_newtable(L);            // metatable methods
   lua_pushvalue(L, -1);
   lua_rawseti(L, -3, METHODS_SLOT);
   lua_setfield(L, -2, "__index"); // metatable
   lua_pushstring(L, name);
   lua_setfield(L, -2, "__metatable"); /* what getmetatable returns */
   lua_pop(L, 1);
+  bind_extend_type(L, name, meta, methods);
+}
+
+/* Each function gets the metatable as its upvalue: see bind_check_self. */
+void bind_extend_type(lua_State *L, const char *name, const luaL_Reg *meta, const luaL_Reg *methods)
+{
+  luaL_getmetatable(L, name); // metatable
+  if (meta != nullptr) {
+    lua_pushvalue(L, -1);
+    luaL_setfuncs(L, meta, 1);
+  }
+  bind_push_methods(L, name); // metatable methods
+  lua_pushvalue(L, -2);
+  luaL_setfuncs(L, methods, 1);
+  lua_pop(L, 2);
 }
 
 void bind_push_methods(lua_State *L, const char *type)

@@ -11,11 +11,9 @@
  * number of entries of all keys. Cost: append is O(1). In memory an entry takes its text and 17
  * bytes. In a file it takes 24 bytes of memory, and reads go to the file without yielding.
  * @module hearsay.log */
-#include "store/log.h"
+#include "bind/log.h"
 
-#include "bind/bind.h"
-#include "node/disk/durable.h"
-#include "node/disk/gate.h"
+#include "bind/log_data.h"
 #include "node/intake.h"
 #include "script/lazy.h"
 #include "wire/number.h"
@@ -23,38 +21,7 @@
 
 #include <string.h>
 
-#define LOG_TYPE "hearsay.log"
-
-/* The userdata of log.new and log.open. */
-struct logs {
-  struct log *log; /* NULL: it is closed */
-  size_t charged;
-  struct durable *disk; /* NULL where the logs are in memory only */
-  struct collection collection;
-};
-
-struct logs_on_disk {
-  struct logs logs; /* must be first */
-  struct durable disk;
-};
-
 /* --- arguments ------------------------------------------------------------- */
-
-/* The logs of a method whose `self` was checked. Any allocation may run a finalizer that closes
- * them. */
-static struct log *check_open(lua_State *L)
-{
-  const struct logs *l = lua_touserdata(L, 1);
-  luaL_argcheck(L, l->log != nullptr, 1, "the log is closed");
-  return l->log;
-}
-
-static struct logs *check(lua_State *L)
-{
-  struct logs *l = bind_check_self(L, LOG_TYPE);
-  (void)check_open(L);
-  return l;
-}
 
 struct durable *bind_check_disk(lua_State *L, int argument)
 {
@@ -67,7 +34,7 @@ struct durable *bind_check_disk(lua_State *L, int argument)
 /* Returns the key at index 2. */
 static struct slice check_key(lua_State *L)
 {
-  (void)check(L);
+  (void)logs_check(L);
   return bind_check_slice(L, 2);
 }
 
@@ -102,18 +69,6 @@ static int64_t check_limit(lua_State *L, int argument, int64_t otherwise, const 
   return limit;
 }
 
-/* The memory of the logs, including records that wait for a full disk. */
-static size_t bytes_of(const struct logs *l)
-{
-  return log_bytes(l->log) + (l->disk != nullptr ? wal_bytes(&l->disk->wal) : 0);
-}
-
-/* Raises past the limit of memory. Finalizers may run, and may close the log: check it again. */
-static void charge(lua_State *L, struct logs *l)
-{
-  state_charge(L, &l->charged, bytes_of(l));
-}
-
 /* Returns the canonical text of a value. It is in `digits` for an integer, else on the stack. */
 static struct slice check_value(lua_State *L, int argument, char digits[NUMBER_INT_MAX])
 {
@@ -121,7 +76,7 @@ static struct slice check_value(lua_State *L, int argument, char digits[NUMBER_I
   struct logs *l = lua_touserdata(L, 1);
   /* The library's stores check for themselves. */
   const bool is_scripts = l->disk == nullptr || l->disk->is_gated;
-  charge(L, l); /* raises before it grows past the limit */
+  logs_charge(L, l); /* raises before it grows past the limit */
   if (is_scripts)
     intake_check(L);
   luaL_checkany(L, argument);
@@ -159,7 +114,7 @@ static int64_t changed(lua_State *L, int64_t result)
 static struct entries_range find(lua_State *L, struct slice key, struct log_query query)
 {
   struct entries_range range;
-  (void)changed(L, log_read(check_open(L), key, query, value_scratch(L), &range));
+  (void)changed(L, log_read(logs_check_open(L), key, query, value_scratch(L), &range));
   return range;
 }
 
@@ -174,11 +129,11 @@ static struct entries_range find(lua_State *L, struct slice key, struct log_quer
 static int append(lua_State *L)
 {
   char digits[NUMBER_INT_MAX];
-  (void)check(L);
+  (void)logs_check(L);
   struct slice key = bind_check_slice(L, 2);
   check_new_key(L, key);
   struct slice value = check_value(L, 3, digits);
-  int64_t offset = changed(L, log_append(check_open(L), key, value));
+  int64_t offset = changed(L, log_append(logs_check_open(L), key, value));
   if (offset == LOG_FULL) {
     lua_pushnil(L);
     lua_pushfstring(L, "no offset is left in the log of %s", key.data);
@@ -203,7 +158,7 @@ static int insert(lua_State *L)
   int64_t offset = check_offset(L, 3);
   check_new_key(L, key);
   struct slice value = check_value(L, 4, digits);
-  int64_t result = changed(L, log_insert(check_open(L), key, offset, value));
+  int64_t result = changed(L, log_insert(logs_check_open(L), key, offset, value));
   if (result == LOG_CONFLICT) {
     lua_pushnil(L);
     lua_pushfstring(L, "offset %I of %s holds another value", (LUAI_UACINT)offset, key.data);
@@ -223,11 +178,11 @@ static int commit(lua_State *L)
   struct logs *l = lua_touserdata(L, 1);
   int64_t offset = check_offset(L, 3);
   check_new_key(L, key);
-  charge(L, l);
+  logs_charge(L, l);
   if (l->disk != nullptr && l->disk->is_gated)
     intake_check_disk(L);
   task_note_effect(node_of(L));
-  lua_pushinteger(L, changed(L, log_commit(check_open(L), key, offset)));
+  lua_pushinteger(L, changed(L, log_commit(logs_check_open(L), key, offset)));
   return 1;
 }
 
@@ -242,14 +197,15 @@ static int retain(lua_State *L)
   struct slice key = check_key(L);
   struct logs *l = lua_touserdata(L, 1);
   int64_t offset = check_offset(L, 3);
-  if (!log_has_below(check_open(L), key, offset)) { /* a call that drops entries always works */
+  if (!log_has_below(logs_check_open(L), key,
+                     offset)) { /* a call that drops entries always works */
     check_new_key(L, key);
-    charge(L, l);
+    logs_charge(L, l);
   }
   task_note_effect(node_of(L));
-  lua_pushinteger(L, changed(L, log_trim(check_open(L), key, offset)));
-  if (bytes_of(l) < l->charged)
-    charge(L, l);
+  lua_pushinteger(L, changed(L, log_trim(logs_check_open(L), key, offset)));
+  if (logs_bytes(l) < l->charged)
+    logs_charge(L, l);
   return 1;
 }
 
@@ -330,7 +286,7 @@ static int push_offset(lua_State *L, int64_t offset)
 static int last(lua_State *L)
 {
   const struct slice key = check_key(L);
-  return push_offset(L, log_key(check_open(L), key).last);
+  return push_offset(L, log_key(logs_check_open(L), key).last);
 }
 
 /*** The committed offset of a key.
@@ -339,7 +295,7 @@ static int last(lua_State *L)
 static int committed(lua_State *L)
 {
   const struct slice key = check_key(L);
-  return push_offset(L, log_key(check_open(L), key).committed);
+  return push_offset(L, log_key(logs_check_open(L), key).committed);
 }
 
 /*** The start offset of a key.
@@ -348,7 +304,7 @@ static int committed(lua_State *L)
 static int start(lua_State *L)
 {
   const struct slice key = check_key(L);
-  return push_offset(L, log_key(check_open(L), key).start);
+  return push_offset(L, log_key(logs_check_open(L), key).start);
 }
 
 /*** The number of entries of a key.
@@ -357,7 +313,7 @@ static int start(lua_State *L)
 static int count(lua_State *L)
 {
   const struct slice key = check_key(L);
-  lua_pushinteger(L, (lua_Integer)log_key(check_open(L), key).count);
+  lua_pushinteger(L, (lua_Integer)log_key(logs_check_open(L), key).count);
   return 1;
 }
 
@@ -365,18 +321,18 @@ static int count(lua_State *L)
  * @treturn table array of strings */
 static int keys(lua_State *L)
 {
-  const struct log *l = check(L)->log;
+  const struct log *l = logs_check(L)->log;
   size_t key_count;
   struct slice *names;
   do { /* again if a finalizer has added a key meanwhile */
     lua_settop(L, 1);
     key_count = log_key_count(l);
     names = state_push_array(L, key_count + 1, sizeof *names); // logs names
-  } while (log_key_count(check_open(L)) != key_count);
+  } while (log_key_count(logs_check_open(L)) != key_count);
   log_keys(l, names);
   lua_createtable(L, (int)key_count, 0); // logs names keys
   for (size_t i = 0; i < key_count; i++) {
-    (void)check_open(L);
+    (void)logs_check_open(L);
     lua_pushlstring(L, names[i].data, names[i].length);
     lua_rawseti(L, -2, (lua_Integer)i + 1);
   }
@@ -386,13 +342,13 @@ static int keys(lua_State *L)
 
 static int length(lua_State *L)
 {
-  lua_pushinteger(L, (lua_Integer)log_total(check(L)->log));
+  lua_pushinteger(L, (lua_Integer)log_total(logs_check(L)->log));
   return 1;
 }
 
 static int to_string(lua_State *L)
 {
-  const struct log *l = check(L)->log;
+  const struct log *l = logs_check(L)->log;
   lua_pushfstring(L, "log: %I entries of %I keys", (LUAI_UACINT)log_total(l),
                   (LUAI_UACINT)log_key_count(l));
   return 1;
@@ -435,7 +391,7 @@ static int wait_for_sync(lua_State *L, int status, lua_KContext records)
 static int sync_log(lua_State *L)
 {
   struct error e;
-  const struct logs *l = check(L);
+  const struct logs *l = logs_check(L);
   if (l->disk == nullptr)
     return bind_push_result(L, 1, nullptr);
   (void)task_that_may_wait(L, "log:sync");
@@ -471,7 +427,7 @@ static int wait_for_compaction(lua_State *L, int status, lua_KContext has_begun)
  * @raise as node.sleep */
 static int compact(lua_State *L)
 {
-  if (check(L)->disk == nullptr)
+  if (logs_check(L)->disk == nullptr)
     return bind_push_result(L, 1, nullptr);
   (void)task_that_may_wait(L, "log:compact");
   return wait_for_compaction(L, LUA_OK, 0);
@@ -482,7 +438,7 @@ static int compact(lua_State *L)
  * @treturn integer the number of its files: 1, or 0 for logs in memory */
 static int size(lua_State *L)
 {
-  const struct durable *disk = check(L)->disk;
+  const struct durable *disk = logs_check(L)->disk;
   lua_pushinteger(L, disk != nullptr ? (lua_Integer)disk->wal.current.bytes : 0);
   lua_pushinteger(L, disk != nullptr);
   return 2;
@@ -493,7 +449,7 @@ static int size(lua_State *L)
  *   torn write that it cut off; and after a salvage `dropped_bytes`, the length of the damage */
 static int recovered(lua_State *L)
 {
-  const struct durable *disk = check(L)->disk;
+  const struct durable *disk = logs_check(L)->disk;
   struct recovered found = {};
   if (disk != nullptr)
     found = disk->found;
@@ -509,228 +465,10 @@ static int recovered(lua_State *L)
   return 1;
 }
 
-/* --- making and closing --------------------------------------------------------- */
+const luaL_Reg log_methods[] = {
+  {"append", append}, {"commit", commit},   {"committed", committed}, {"compact", compact},
+  {"count", count},   {"entries", entries}, {"insert", insert},       {"keys", keys},
+  {"last", last},     {"read", read},       {"recovered", recovered}, {"retain", retain},
+  {"size", size},     {"start", start},     {"sync", sync_log},       {nullptr, nullptr}};
 
-static struct collection_size size_of(const struct collection *self)
-{
-  const struct logs *l = (const void *)((const char *)self - offsetof(struct logs, collection));
-  struct collection_size size = {
-    .kind = "log", .items = log_total(l->log), .memory_bytes = bytes_of(l)};
-  if (l->disk != nullptr) {
-    size.file = bytes_slice(&l->disk->name);
-    size.file_bytes = l->disk->wal.current.bytes;
-  }
-  return size;
-}
-
-static void sample(const struct collection *self, collection_visitor *visit, void *ctx)
-{
-  enum { MAX_KEYS = 64 };
-  const struct logs *l = (const void *)((const char *)self - offsetof(struct logs, collection));
-  struct slice keys[MAX_KEYS];
-  const size_t count = log_key_count(l->log);
-  if (count > MAX_KEYS)
-    return;
-  log_keys(l->log, keys);
-  for (size_t i = 0; i < count; i++) {
-    const struct log_key key = log_key(l->log, keys[i]);
-    struct error text, committed = {""};
-    if (key.committed >= 0)
-      error_set(&committed, ", committed = %lld", (long long)key.committed);
-    error_set(&text, "{count = %zu, last = %lld%s}", key.count, (long long)key.last,
-              committed.text);
-    visit(ctx, (struct collection_item){.key = keys[i], .text = slice_of(text.text)});
-  }
-}
-
-static struct logs *push_logs(lua_State *L, size_t bytes)
-{
-  struct logs *l = lua_newuserdatauv(L, bytes, 0);
-  *l = (struct logs){.collection = {.size = size_of, .sample = sample}};
-  luaL_setmetatable(L, LOG_TYPE);
-  l->log = log_new();
-  if (l->log == nullptr)
-    (void)luaL_error(L, "out of memory");
-  if (node_of(L) != nullptr)
-    collection_add(&node_of(L)->collections, &l->collection);
-  return l;
-}
-
-static void release(lua_State *L, struct logs *l)
-{
-  collection_remove(&l->collection);
-  if (l->disk != nullptr)
-    durable_close(l->disk);
-  log_free(l->log);
-  l->log = nullptr;
-  state_charge(L, &l->charged, 0);
-}
-
-/* Returns whether a table is this module, which a call with a colon passes. */
-static bool is_module(lua_State *L, int index)
-{
-  const bool has_new = lua_getfield(L, index, "new") == LUA_TFUNCTION;
-  lua_pop(L, 1);
-  return has_new;
-}
-
-/*** Makes empty logs in memory.
- * @treturn log */
-static int new_logs(lua_State *L)
-{
-  if (lua_type(L, 1) == LUA_TSTRING)
-    bind_refuse(L, "log.new", 1, "no name, since these logs are in memory (see log.open)");
-  if (lua_istable(L, 1) && !is_module(L, 1))
-    bind_refuse(L, "log.new", 1, "no options, since these logs are in memory (see log.open)");
-  (void)push_logs(L, sizeof(struct logs));
-  return 1;
-}
-
-static struct slice check_name(lua_State *L)
-{
-  enum { NAME_MAX_BYTES = 200 };
-  static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.-";
-  struct slice name = bind_check_slice(L, 1);
-  luaL_argcheck(L,
-                name.length > 0 && name.length <= NAME_MAX_BYTES &&
-                  strspn(name.data, plain) == name.length && strchr(".-", name.data[0]) == nullptr,
-                1,
-                "expected the name of a file: up to 200 letters, digits, '_', '.' and '-', and "
-                "neither '.' nor '-' in front");
-  return name;
-}
-
-/* Returns the option `gate` of log.open. */
-static int check_gate_option(lua_State *L)
-{
-  int is_gated = 1;
-  if (lua_isnoneornil(L, 2))
-    return is_gated;
-  if (!lua_istable(L, 2))
-    bind_refuse(L, "log.open", 2, "options such as { gate = false }");
-  for (lua_pushnil(L); lua_next(L, 2) != 0; lua_pop(L, 1)) { // key value
-    if (lua_type(L, -2) != LUA_TSTRING || strcmp(lua_tostring(L, -2), "gate") != 0)
-      bind_refuse(L, "log.open", lua_absindex(L, -2), "only the option gate");
-    if (!lua_isboolean(L, -1))
-      bind_refuse(L, "log.open", lua_absindex(L, -1), "true or false for gate");
-    is_gated = lua_toboolean(L, -1);
-  }
-  return is_gated;
-}
-
-/*** Opens the logs in a file of this node, or makes the file. A simulated node has a simulated disk.
- * ./node stores the file as DIR/<node id>/<name>, with the folder from --data.
- *
- * Changes are written at once. The node's *output gate* then holds back all its messages, including
- * replies, until the changes before them are synced. So a kill never undoes a change that anybody
- * has heard of. Changes that no message follows are synced within a quarter of a second, and when the
- * node's input ends. While a sync fails, only errors leave the node: other replies become error 13,
- * and other messages are dropped. If the disk fills up, clients' changes get error 11 before that
- * happens, and reads go on.
- *
- * A log in an older format is converted. If a crash has torn the last write, its bytes move to
- * `<name>+cut1`, `<name>+cut2` and so on, and the node's log says so. You may delete those files.
- * If the disk has no room for either, the log opens for reading, and syncs fail until there is room.
- * If the file is deleted while it is open, the node writes it again at the next sync.
- * @tparam string name up to 200 letters, digits, '_', '.' and '-'
- * @tparam[opt] table options
- * @tparam[opt=true] boolean options.gate false lets messages leave at once. The script must then call
- *   `sync` before it acknowledges or shows a change
- * @treturn[1] log
- * @treturn[2] nil
- * @treturn[2] string the reason: there is no folder, it cannot be written, it is in use, it is
- *   damaged or cut, or it has a newer version. The file is then unchanged
- * @treturn[2] string if the reason advises a backup or salvage: the damage alone, for callers with
- *   another remedy
- * @raise before init, and outside of a node */
-static int open_logs(lua_State *L)
-{
-  struct error e;
-  struct slice name = check_name(L);
-  const int is_gated = check_gate_option(L);
-  struct node *n = node_of(L);
-  if (n == nullptr)
-    return luaL_error(L, "log.open: there is no node here, and so no folder for its files");
-  if (n->id.length == 0)
-    return luaL_error(L, "log.open: before init a node has no files; open logs in node.on_init or "
-                         "in a handler");
-  n->has_opened_log = 1;
-  struct logs *l = push_logs(L, sizeof(struct logs_on_disk));
-  l->disk = &((struct logs_on_disk *)l)->disk;
-  if (durable_open(l->disk, n, l->log, name, &e) != 0) {
-    const size_t damage_length = l->disk->found.damage_length;
-    release(L, l); /* the collector does not know how large the index has become */
-    const int count = bind_push_result(L, -1, &e);
-    if (damage_length == 0)
-      return count;
-    lua_pushlstring(L, e.text, damage_length);
-    return count + 1;
-  }
-  if (is_gated)
-    gate_add_log(l->disk);
-  charge(L, l);
-  return 1;
-}
-
-/* Closes the logs, if they are open. Returns as gate_close_log. */
-static int close_if_open(lua_State *L, struct error *e)
-{
-  struct logs *l = bind_check_self(L, LOG_TYPE);
-  if (l->log == nullptr)
-    return 0;
-  const int result = l->disk != nullptr ? gate_close_log(l->disk, e) : 0;
-  release(L, l);
-  return result;
-}
-
-/*** Closes the file. The logs cannot be used afterwards. A variable with the attribute `<close>`
- * does this too. It first syncs the changes that the output gate would wait for, and that blocks the
- * node. With `gate = false` it does not sync.
- * @raise if that sync fails */
-static int close_logs(lua_State *L)
-{
-  struct error e;
-  return close_if_open(L, &e) == 0 ? 0 : luaL_error(L, "log:close: %s", e.text);
-}
-
-/* __close, which also gets an error. */
-static int leave_scope(lua_State *L)
-{
-  lua_settop(L, 1);
-  return close_logs(L);
-}
-
-static int collect(lua_State *L)
-{
-  struct error e;
-  if (close_if_open(L, &e) != 0)
-    node_logf(node_of(L), "hearsay: warning an unused log has lost changes: %s", e.text);
-  return 0;
-}
-
-int bind_abandon_log(lua_State *L)
-{
-  struct logs *l = check(L);
-  if (l->disk != nullptr)
-    wal_abandon(&l->disk->wal);
-  return close_logs(L);
-}
-
-int bind_log(lua_State *L)
-{
-  static const luaL_Reg methods[] = {
-    {"append", append},   {"close", close_logs}, {"commit", commit},   {"committed", committed},
-    {"compact", compact}, {"count", count},      {"entries", entries}, {"insert", insert},
-    {"keys", keys},       {"last", last},        {"read", read},       {"recovered", recovered},
-    {"retain", retain},   {"size", size},        {"start", start},     {"sync", sync_log},
-    {nullptr, nullptr}};
-  static const luaL_Reg meta[] = {{"__len", length},
-                                  {"__tostring", to_string},
-                                  {"__gc", collect},
-                                  {"__close", leave_scope},
-                                  {nullptr, nullptr}};
-  static const luaL_Reg functions[] = {{"new", new_logs}, {"open", open_logs}, {nullptr, nullptr}};
-  bind_new_type(L, LOG_TYPE, meta, methods);
-  luaL_newlib(L, functions);
-  return 1;
-}
+const luaL_Reg log_meta[] = {{"__len", length}, {"__tostring", to_string}, {nullptr, nullptr}};

@@ -79,6 +79,8 @@ end
 local function files_of(name)
   if name == "" then
     return { "lua/hearsay/init.lua", "core/bind/core.c", "core/bind/statements.c" }
+  elseif name == "log" then
+    return { "core/bind/log.c", "core/bind/log_open.c" }
   elseif name == "sim.workloads" then
     return { "lua/sim/workloads/fields.lua", "lua/sim/workloads/init.lua" }
   elseif name == "sim.base.schema" then
