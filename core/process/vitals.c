@@ -16,7 +16,7 @@ void vitals_init(struct vitals *v, struct node *n, const struct storage *s)
 
 static void report_sync(struct vitals *v)
 {
-  const int64_t seconds = storage_sync_age_us(v->storage) / SECOND_US;
+  const int64_t seconds = all_syncs_age_us(&v->storage->syncs) / SECOND_US;
   if (seconds != v->sync_seconds)
     node_declare(v->node, DECLARATION(DECLARE_SYNC_AGE, field_number(seconds)));
   v->sync_seconds = seconds;
