@@ -31,6 +31,19 @@ struct endpoint *world_check_endpoint(lua_State *L, struct box *b, int argument)
  * 1 keeps it until then. Raises. */
 struct event *world_push_event(lua_State *L, struct box *b, int index);
 
+/* Sets a field of the table at the top of the stack. Raises. */
+static inline void set_integer(lua_State *L, const char *field, lua_Integer value)
+{
+  lua_pushinteger(L, value);
+  lua_setfield(L, -2, field);
+}
+
+/* The same, for an unsigned number. */
+static inline void set_count(lua_State *L, const char *field, uint64_t count)
+{
+  set_integer(L, field, (lua_Integer)count);
+}
+
 /* Methods of world_control.c and the other files of that name. */
 extern const luaL_Reg world_control_methods[], world_disks_methods[], world_dump_methods[],
   world_evidence_methods[], world_measures_methods[], world_network_methods[],

@@ -169,12 +169,6 @@ static int record_steps(lua_State *L)
   return 0;
 }
 
-static void set_integer(lua_State *L, const char *name, int64_t value)
-{
-  lua_pushinteger(L, value);
-  lua_setfield(L, -2, name);
-}
-
 static void set_string(lua_State *L, const char *name, const char *value)
 {
   lua_pushstring(L, value);

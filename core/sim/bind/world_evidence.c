@@ -12,18 +12,11 @@
 #include <stdio.h>
 #include <string.h>
 
-/* Sets a field of the table at the top of the stack. */
-static void set_integer(lua_State *L, const char *field, uint64_t value)
-{
-  lua_pushinteger(L, (lua_Integer)value);
-  lua_setfield(L, -2, field);
-}
-
 static void set_counts(lua_State *L, const char *field, const struct network_counts *c)
 {
   lua_createtable(L, 0, 2);
-  set_integer(L, "sent", c->sent);
-  set_integer(L, "received", c->received);
+  set_count(L, "sent", c->sent);
+  set_count(L, "received", c->received);
   lua_setfield(L, -2, field);
 }
 
@@ -49,15 +42,15 @@ static int counts(lua_State *L)
   set_counts(L, "clients", &n->clients);
   set_counts(L, "servers", &n->servers);
   if (n->journal_full_us != 0)
-    set_integer(L, "journal_full_us", (uint64_t)n->journal_full_us);
+    set_count(L, "journal_full_us", (uint64_t)n->journal_full_us);
   if (n->chain_hops != 0) {
-    set_integer(L, "chain_hops", n->chain_hops);
-    set_integer(L, "chain_us", (uint64_t)n->chain_us);
+    set_count(L, "chain_hops", n->chain_hops);
+    set_count(L, "chain_us", (uint64_t)n->chain_us);
   }
   if (n->longest.src == nullptr)
     return 1;
   lua_createtable(L, 0, 3);
-  set_integer(L, "bytes", n->longest.length);
+  set_count(L, "bytes", n->longest.length);
   set_name(L, "src", n->longest.src);
   set_name(L, "dest", n->longest.dest);
   lua_setfield(L, -2, "longest");
@@ -239,8 +232,8 @@ static int notes(lua_State *L)
       lua_createtable(L, 0, 2); // list note
       lua_pushstring(L, note->text);
       lua_setfield(L, -2, "text");
-      set_integer(L, "time_us", (uint64_t)note->time_us);
-      set_integer(L, "log_bytes", note->log_bytes);
+      set_count(L, "time_us", (uint64_t)note->time_us);
+      set_count(L, "log_bytes", note->log_bytes);
       lua_rawseti(L, -2, ++count);
     }
   return 1;
@@ -257,11 +250,11 @@ static int activity(lua_State *L)
   struct member *m = world_check_node(L);
   const struct disk *d = member_disk(m);
   lua_createtable(L, 0, 5);
-  set_integer(L, "uncaught", m->uncaught_count);
-  set_integer(L, "turns", m->turn_count);
-  set_integer(L, "syncs", d != nullptr ? d->syncs : m->sync_count);
-  set_integer(L, "stalls", m->stall_count);
-  set_integer(L, "timeouts", member_node(m) != nullptr ? member_node(m)->timed_out_requests : 0);
+  set_count(L, "uncaught", m->uncaught_count);
+  set_count(L, "turns", m->turn_count);
+  set_count(L, "syncs", d != nullptr ? d->syncs : m->sync_count);
+  set_count(L, "stalls", m->stall_count);
+  set_count(L, "timeouts", member_node(m) != nullptr ? member_node(m)->timed_out_requests : 0);
   return 1;
 }
 
@@ -316,7 +309,7 @@ static void append_wait(const struct timer_list *list, const char *kind, const c
   lua_setfield(list->L, -2, "file");
   set_integer(list->L, "line", line > 0 ? (uint64_t)line : 0);
   if (due_us != 0)
-    set_integer(list->L, "left_us", due_us > list->now_us ? (uint64_t)(due_us - list->now_us) : 0);
+    set_count(list->L, "left_us", due_us > list->now_us ? (uint64_t)(due_us - list->now_us) : 0);
   lua_pushvalue(list->L, -1);
   lua_rawseti(list->L, -3, (lua_Integer)lua_rawlen(list->L, -3) + 1);
 }
@@ -326,7 +319,7 @@ static void append_timer_wait(void *ctx, struct timer_view timer)
   const struct timer_list *list = ctx;
   append_wait(list, "timer", timer.file, timer.line, timer.due_us);
   if (timer.period_us != 0)
-    set_integer(list->L, "period_us", (uint64_t)timer.period_us);
+    set_count(list->L, "period_us", (uint64_t)timer.period_us);
   lua_pop(list->L, 1);
 }
 
@@ -355,7 +348,7 @@ static void append_task_wait(void *ctx, const struct task *t)
   append_wait(list, t->kind == TASK_MESSAGE ? "handler" : "task", frame.short_src,
               frame.currentline, end->deadline_us);
   if (t->kind == TASK_MESSAGE) {
-    set_integer(list->L, "age_us", (uint64_t)(list->now_us - t->began_us));
+    set_count(list->L, "age_us", (uint64_t)(list->now_us - t->began_us));
     set_message(list->L, t);
   }
   lua_pop(list->L, 1);
@@ -429,11 +422,11 @@ static int output(lua_State *L)
   const size_t unread_bytes = member_unread(m);
   lua_newtable(L);
   if (unread_bytes != 0)
-    set_integer(L, "unread_bytes", unread_bytes);
+    set_count(L, "unread_bytes", unread_bytes);
   if (member_pid(m) != 0)
-    set_integer(L, "pid", (uint64_t)member_pid(m));
+    set_integer(L, "pid", member_pid(m));
   if (m->wrote_us != 0)
-    set_integer(L, "wrote_us", (uint64_t)m->wrote_us);
+    set_count(L, "wrote_us", (uint64_t)m->wrote_us);
   set_unless_empty(L, "unfinished", &m->unfinished);
   set_unless_empty(L, "to_itself", &m->to_itself);
   lua_pushstring(L, m->early_to);

@@ -10,12 +10,6 @@ static void set_number(lua_State *L, const char *field, double value)
   lua_setfield(L, -2, field);
 }
 
-static void set_integer(lua_State *L, const char *field, lua_Integer value)
-{
-  lua_pushinteger(L, value);
-  lua_setfield(L, -2, field);
-}
-
 static void push_series(lua_State *L, const struct series *s)
 {
   const size_t kept = s->readings.length / sizeof(struct reading);

@@ -14,12 +14,6 @@ static void set_text(lua_State *L, const char *field, struct slice text)
   lua_setfield(L, -2, field);
 }
 
-static void set_number(lua_State *L, const char *field, lua_Integer value)
-{
-  lua_pushinteger(L, value);
-  lua_setfield(L, -2, field);
-}
-
 /* --- messages ---------------------------------------------------------- */
 
 /*** Starts to hold back the messages from one node to another, including those already in flight.
@@ -134,7 +128,7 @@ static int sightings(lua_State *L)
     lua_createtable(L, 0, 3); // list sighting
     set_text(L, "src", bytes_slice(&l->sightings[i].src->name));
     set_text(L, "dest", bytes_slice(&l->sightings[i].dest->name));
-    set_number(L, "shape", (lua_Integer)l->sightings[i].shape);
+    set_integer(L, "shape", (lua_Integer)l->sightings[i].shape);
     lua_rawseti(L, -2, (lua_Integer)i + 1);
   }
   l->count = 0;
@@ -170,7 +164,7 @@ static int tapped(lua_State *L)
     lua_createtable(L, 0, 5); // list message
     set_text(L, "src", bytes_slice(&m.src->name));
     set_text(L, "dest", bytes_slice(&m.dest->name));
-    set_number(L, "shape", (lua_Integer)m.shape);
+    set_integer(L, "shape", (lua_Integer)m.shape);
     set_text(L, "kind", slice_of(m.kind));
     lua_rawseti(L, -2, (lua_Integer)i + 1);
   }
@@ -263,10 +257,10 @@ static void push_fact(lua_State *L, const struct fact *f)
   set_text(L, "subject", f->statement.subject);
   set_text(L, "value", f->statement.value);
   set_text(L, "file", f->statement.file);
-  set_number(L, "line", f->statement.line);
+  set_integer(L, "line", f->statement.line);
   set_text(L, "node", slice_of(f->node));
-  set_number(L, "time_us", f->time_us);
-  set_number(L, "count", (lua_Integer)f->count);
+  set_integer(L, "time_us", f->time_us);
+  set_integer(L, "count", (lua_Integer)f->count);
   lua_pushboolean(L, f->has_held);
   lua_setfield(L, -2, "has_held");
 }
@@ -307,8 +301,8 @@ static int declarations(lua_State *L)
     if (!declaration_is_of(&f->statement, kind) || !bind_push_declaration(L, &f->statement))
       continue;
     set_text(L, "node", slice_of(f->node));
-    set_number(L, "time_us", f->time_us);
-    set_number(L, "count", (lua_Integer)f->count);
+    set_integer(L, "time_us", f->time_us);
+    set_integer(L, "count", (lua_Integer)f->count);
     lua_rawseti(L, -2, ++count);
   }
   return 1;
@@ -322,9 +316,9 @@ static int broken(lua_State *L)
 {
   const struct facts *f = &world_check(L)->world->facts;
   lua_createtable(L, 0, 4);
-  set_number(L, "count", (lua_Integer)f->broken_count);
+  set_integer(L, "count", (lua_Integer)f->broken_count);
   if (f->full_us != 0)
-    set_number(L, "full_us", f->full_us);
+    set_integer(L, "full_us", f->full_us);
   push_fact(L, f->broken);
   lua_setfield(L, -2, "first");
   push_fact(L, f->contradicted);

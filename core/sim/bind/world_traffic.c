@@ -135,12 +135,6 @@ static int traffic(lua_State *L)
   return 1;
 }
 
-static void set_integer(lua_State *L, const char *field, uint64_t value)
-{
-  lua_pushinteger(L, (lua_Integer)value);
-  lua_setfield(L, -2, field);
-}
-
 static int compare_times(const void *left, const void *right)
 {
   const int64_t a = *(const int64_t *)left, b = *(const int64_t *)right;
@@ -228,7 +222,7 @@ static int trace(lua_State *L)
   push_sorted(L, took, reached);
   lua_setfield(L, -2, "took");
   set_integer(L, "hops", hops);
-  set_integer(L, "copies", copies);
+  set_count(L, "copies", copies);
   set_integer(L, "teachers", first_fields);
   if (by_node)
     set_paths(L, paths, c->nodes);
@@ -297,13 +291,13 @@ static int wake(lua_State *L)
   lua_setfield(L, -2, "kind");
   lua_pushstring(L, wakes_name(w, found)); /* NULL gives nil */
   lua_setfield(L, -2, "name");
-  set_integer(L, "line", (uint64_t)found->line);
+  set_integer(L, "line", found->line);
   set_integer(L, "count", found->count);
-  set_integer(L, "duration_us", (uint64_t)found->duration_us);
-  set_integer(L, "began_us", (uint64_t)found->began_us);
-  set_integer(L, "first_us", (uint64_t)found->first_us);
-  set_integer(L, "previous_from_us", (uint64_t)found->previous_from_us);
-  set_integer(L, "previous_to_us", (uint64_t)found->previous_to_us);
+  set_count(L, "duration_us", (uint64_t)found->duration_us);
+  set_count(L, "began_us", (uint64_t)found->began_us);
+  set_count(L, "first_us", (uint64_t)found->first_us);
+  set_count(L, "previous_from_us", (uint64_t)found->previous_from_us);
+  set_count(L, "previous_to_us", (uint64_t)found->previous_to_us);
   return 1;
 }
 
@@ -316,11 +310,11 @@ static void set_classes(lua_State *L, struct message_classes classes)
                                                      [MESSAGE_RESENT] = "resent",
                                                      [MESSAGE_WITHOUT_VALUES] = "without_values"};
   for (int i = 0; i < MESSAGE_CLASSES; i++)
-    set_integer(L, names[i], classes.counts[i]);
+    set_count(L, names[i], classes.counts[i]);
   lua_pushboolean(L, classes.has_lookalikes);
   lua_setfield(L, -2, "has_lookalikes");
   if (classes.soonest_repeat_us != INT64_MAX)
-    set_integer(L, "resent_after_us", (uint64_t)classes.soonest_repeat_us);
+    set_count(L, "resent_after_us", (uint64_t)classes.soonest_repeat_us);
 }
 
 /*** Counts the messages between servers so far by type, in no particular order. Each row has:
@@ -354,9 +348,9 @@ static int message_types(lua_State *L)
     }
     lua_pushstring(L, routes[type->route]);
     lua_setfield(L, -2, "route");
-    set_integer(L, "sent", type->sent);
-    set_integer(L, "delivered", type->delivered);
-    set_integer(L, "replies", type->replies);
+    set_count(L, "sent", type->sent);
+    set_count(L, "delivered", type->delivered);
+    set_count(L, "replies", type->replies);
     if (has_mask && type->route == ROUTE_NODES)
       set_classes(L, message_types_classify(type, &t->carriers, mask));
     lua_rawseti(L, -2, (lua_Integer)lua_rawlen(L, -2) + 1); // rows
