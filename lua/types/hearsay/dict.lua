@@ -11,6 +11,14 @@
 ---      return { type = "deliver_ok" }
 ---    end)
 ---
+---As the state of Raft, it needs no `durable.keep`:
+---
+---    local values = dict.new()
+---    local group = raft.start {
+---      apply = function(change) values:set(change[1], change[2]) end,
+---      state = values,
+---    }
+---
 ---It stores a copy of a table, and `get` returns a new copy, so only `set` changes it.
 ---`pairs(stock)` visits its keys and values, in any order. To share a map among nodes without
 ---Raft, use hearsay.crdt.map.
