@@ -12,7 +12,8 @@
 --
 --   disks       logs 2 to 5: 94863cd, 6f7c659, 83981fc, 11fbd41d. Raft 1 to 3: 94863cd, 6f7c659,
 --               4822e557. A map's log 1 and 2: 305c153c, 28e45b21. A file for each set or CRDT:
---               c7fad318. hearsay.store 1: 9e0811dc; with its optional notes: c6aed0e4
+--               c7fad318. hearsay.store 1: 9e0811dc; with its optional notes: c6aed0e4.
+--               Objects of durable.set and durable.replica, and two sets of gossip: c4dcd62c2
 --   rescue      keys without a kind: 05fdf77b; with a kind: 7dc08c2d
 --   runs        runs 1 and 2: 94863cd, 6f7c659. Files for --merge 1 to 3: 6f7c659, 83981fc,
 --               34123d72
