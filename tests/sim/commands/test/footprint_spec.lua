@@ -52,7 +52,7 @@ describe("with 2 GB of memory", function()
   it("a run with too many nodes is refused, with an estimate", function()
     assert.equal("50,000 nodes need at least 4.0 GB of memory, and 1.8 GB are available; lower "
       .. "--node-count to under 22,500", answer("test", ECHO .. " --node-count 50000"))
-    assert.equal("runs", answer("test", ECHO .. " --node-count 13000"))
+    assert.equal("runs", answer("test", ECHO .. " --node-count 14500"))
   end)
 
   it("a run whose graph has too many links is refused, unless no node gets that graph", function()
