@@ -79,34 +79,34 @@ describe("an endless loop", function()
 
   -- As many instructions are over the limit on every machine, however quick; and the run ends with
   -- the same words.
-  it("or what is nearly one ends the run at the same line each time", function()
-    local script = [[
-      local node = require "hearsay"
-      local function sum(n)
-        local total = 0
-        for i = 1, n do
-          total = total + i
-          if i %% 3 == 0 then
-            total = total - 1
-          end
+  local NEARLY_ENDLESS = [[
+    local node = require "hearsay"
+    local function sum(n)
+      local total = 0
+      for i = 1, n do
+        total = total + i
+        if i %% 3 == 0 then
+          total = total - 1
         end
-        return total
       end
-      node.on("echo", function(msg)
-        return { type = "echo_ok", echo = sum(%s) and msg.body.echo }
-      end)
-    ]]
-    for _, limit in ipairs({ 1000000, 100000000 }) do
+      return total
+    end
+    node.on("echo", function(msg)
+      return { type = "echo_ok", echo = sum(%s) and msg.body.echo }
+    end)
+  ]]
+  for tier, limit in pairs({ [""] = 1000000, [", at the default limit #full"] = 100000000 }) do
+    it("or what is nearly one ends the run at the same line each time" .. tier, function()
       local function run()
-        return test(script:format(limit / 2), "--json --time-limit 2",
+        return test(NEARLY_ENDLESS:format(limit / 2), "--json --time-limit 2",
           "--max-instructions " .. limit)
       end
       local one, two = run(), run()
       assert.equal(1, one.status)
       assert.matches("over " .. limit .. " instructions without an end", one.out)
       assert.equal(without_names(one), without_names(two))
-    end
-  end)
+    end)
+  end
 
   it("that takes long is counted, and changes nothing when it is within the limit", function()
     local script = [[

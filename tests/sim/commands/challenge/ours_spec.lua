@@ -21,13 +21,17 @@ describe("./sim challenge", function()
     end
   end)
 
-  it("is passed by each of our solutions", function()
-    local lines = {}
-    for i, task in ipairs(challenges.tasks) do
-      lines[i] = kinds.command_words(("challenges/%s.lua %s"):format(task.script, task.options))
-    end
-    for i, outcome in ipairs(batch.run(lists.map(lines, options.describe))) do
-      assert(outcome.valid == true, challenges.tasks[i].name)
-    end
-  end)
+  -- tests/challenges has longer runs of the solutions in the landing check.
+  for tier, more in pairs({ [", in a short run"] = "--time-limit 2", [" #full"] = "" }) do
+    it("is passed by each of our solutions" .. tier, function()
+      local lines = {}
+      for i, task in ipairs(challenges.tasks) do
+        lines[i] = kinds.command_words(("challenges/%s.lua %s %s"):format(task.script, task.options,
+          more))
+      end
+      for i, outcome in ipairs(batch.run(lists.map(lines, options.describe))) do
+        assert(outcome.valid == true, challenges.tasks[i].name)
+      end
+    end)
+  end
 end)

@@ -47,8 +47,8 @@ describe("the runs of a challenge", function()
   for _, case in ipairs({
     { "never resends", "3b", star({ TRIES = "1" }), "VALID" },
     { "never resends", "3c", star({ TRIES = "1" }), "INVALID" },
-    { "gives up after 12 s", "3d", star({ TRIES = "12" }), "INVALID" },
-    { "keeps duplicates", "3d", star({ REMEMBERS = "false" }), "INVALID" },
+    { "gives up after 12 s #full", "3d", star({ TRIES = "12" }), "INVALID" },
+    { "keeps duplicates #full", "3d", star({ REMEMBERS = "false" }), "INVALID" },
     { "backs off", "3d", star({ TIMEOUT = "0.2 * 2 ^ try" }), "VALID" },
     { "never replicates #full", "6b", shell.read("challenges/txn_6a.lua"), "DOUBT" },
   }) do
