@@ -1,4 +1,5 @@
 -- #slow
+-- #split full 2
 local json = require "hearsay.json"
 local shell = dofile("tests/helpers/shell.lua")
 

@@ -4,6 +4,8 @@
 -- Each runs with a short load and a small cluster, and must not be refused. Our own solutions stand
 -- in for the reader's programs, and hearsay for Maelstrom. A command that needs other machines or
 -- compilers, or never ends, only has its options read.
+--
+-- #split full 2
 
 local isolation = dofile("tests/helpers/isolation.lua")
 local lists = require "sim.base.lists"

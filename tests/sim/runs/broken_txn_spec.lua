@@ -1,6 +1,8 @@
 -- #full
 -- Each of these nodes breaks a consistency model. The bench finds that within a few seeds, and
 -- passes the node under the models that it keeps. It also passes correct nodes.
+--
+-- #split full 2
 
 local bench = dofile("tests/helpers/bench.lua")
 

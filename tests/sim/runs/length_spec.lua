@@ -1,6 +1,8 @@
 -- #full
 -- The work of `test` must grow in proportion to the length of a run, whether the run passes or
 -- fails. We compare instructions and messages, so the results do not depend on the machine.
+--
+-- #split full 2
 
 local json = require "hearsay.json"
 local shell = dofile("tests/helpers/shell.lua")

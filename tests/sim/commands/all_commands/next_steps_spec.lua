@@ -1,5 +1,7 @@
 -- Each command that Hearsay prints as a next step runs. tests/sim/supervisor/servers has those for
 -- real servers.
+--
+-- #split full 8
 
 local next_steps = dofile("tests/helpers/next_steps.lua")
 local shell = dofile("tests/helpers/shell.lua")

@@ -1,5 +1,7 @@
 -- #full
 -- A short run of each planted bug. `make test-planted-bugs` checks the same for the runs that fail.
+--
+-- #split full 2
 
 local lists = require "sim.base.lists"
 local plant = dofile("tests/sim/findings/planted/plant.lua")

@@ -1,5 +1,7 @@
 -- #full
 -- A few of the combinations, canaries and faulty nodes. main.lua runs many more.
+--
+-- #split full 3
 
 local canaries = dofile("tests/sim/findings/verdicts/canaries.lua")
 local combinations = dofile("tests/sim/findings/verdicts/combinations.lua")
