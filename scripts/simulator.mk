@@ -113,5 +113,5 @@ sim: | build/precompiled
 endif
 
 # Programs that are running have mapped the old file, so the new one is written beside it.
-build/precompiled: $(BUILD)/precompile $(shell find lua -name '*.lua' ! -path 'lua/types/*')
+build/precompiled: $(BUILD)/precompile $(filter-out lua/types/%,$(filter lua/%.lua,$(BUNDLED)))
 	@$^ >$@.$$$$ && mv $@.$$$$ $@
