@@ -171,13 +171,14 @@ describe("a search", function()
     { "gives up with an indefinite error", [[
       local reply, err = send(user)
       return reply and { type = "signup_ok" }, err]] },
-    { "backs off without a limit", [[
+    { "backs off without a limit #full", [[
       node.spawn(function()
         local pause = 0.5
         while not send(user) do node.sleep(pause) pause = 2 * pause end
       end)
       return { type = "signup_ok" }]] },
-    { "calls only on a slow timer", 'table.insert(queue, user) return { type = "signup_ok" }', [[
+    { "calls only on a slow timer #full",
+      'table.insert(queue, user) return { type = "signup_ok" }', [[
       local queue = {}
       node.every(20, function()
         while queue[1] do
