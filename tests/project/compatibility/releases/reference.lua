@@ -6,14 +6,15 @@ local page = dofile("tests/project/docs/page.lua")
 local shell = dofile("tests/helpers/shell.lua")
 
 local SPEC = "tests/project/docs/api_examples_spec.lua"
-local NEEDED = "lua/api challenges/broadcast_3c.lua tests/helpers tests/project/docs"
+local NEEDED = "lua/docs/api challenges/broadcast_3c.lua challenges/echo_1.lua tests/helpers "
+  .. "tests/project/docs"
 
 return function(release)
   if isolation.obstacle() then
     return isolation.obstacle()
   end
   local count = 0
-  for _, path in ipairs(release:files("lua/api/*.md")) do
+  for _, path in ipairs(release:files("lua/docs/api/*.md")) do
     for _, block in ipairs(page.blocks(release:read(path))) do
       count = count + (block.language == "lua" and 1 or 0)
     end
