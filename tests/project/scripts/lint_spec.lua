@@ -16,15 +16,16 @@ describe("scripts/lint/changed", function()
   local sh = shell.open(teardown)
 
   local function run(command)
-    return sh:run("unset FRESH; export XDG_CACHE_HOME=$PWD/memory; " .. command, { cwd = sh.folder })
+    return sh:run("unset FRESH; export XDG_CACHE_HOME=$PWD/memory; " .. command,
+      { cwd = sh.folder })
   end
 
   -- Returns the files that the checker got, and the exit status.
   local function lint(options)
     options = options or {}
-    local ran = run((": >checked; printf 'a.c a.h\\nb.c\\n' | %s %s/scripts/lint/changed 1 %s ./check %s")
-      :format(options.variables or "", shell.quote(sh.root), options.settings or "v1",
-        options.flags or ""))
+    local ran = run((": >checked; printf 'a.c a.h\\nb.c\\n' | %s %s 1 %s ./check %s"):format(
+      options.variables or "", shell.quote(sh.root .. "/scripts/lint/changed"),
+      options.settings or "v1", options.flags or ""))
     return run("sort checked | xargs").out:match("[^\n]*"), ran.status
   end
 
@@ -86,8 +87,8 @@ describe("scripts/lint/lua-inputs", function()
     sh:write("lua/c.lua", '---@class (exact) geo.Point\nrequire "d"')
     sh:write("lua/d.lua", 'require "c"')
     sh:write("lua/other.lua", "---@alias geo.Line string")
-    local ran = sh:run(("find lua -name '*.lua' | %s/scripts/lint/lua-inputs lua/a.lua lua/other.lua")
-      :format(shell.quote(sh.root)), { cwd = sh.folder })
+    local ran = sh:run(("find lua -name '*.lua' | %s lua/a.lua lua/other.lua")
+      :format(shell.quote(sh.root .. "/scripts/lint/lua-inputs")), { cwd = sh.folder })
     local lines = shell.lines(ran.out)
     assert.matches("^lua/a%.lua ", lines[1])
     assert.equal("lua/a.lua lua/b/init.lua lua/c.lua lua/d.lua lua/types/b.lua",
