@@ -1,4 +1,4 @@
---- Looks at the names of the files in a node's folder, without loading any code of the store.
+--- Looks at the files in a node's folder, without loading any code of the store.
 
 local host = require "hearsay.host"
 
@@ -16,6 +16,17 @@ function folder.other_files()
   end
   table.sort(names)
   return names
+end
+
+--- Whether the folder has a log with data that nobody has opened, apart from the store.
+---@return boolean
+function folder.has_unopened_log()
+  for _, name in ipairs(folder.other_files()) do
+    if host.first_key(name) then
+      return true
+    end
+  end
+  return false
 end
 
 --- Raises if the node has a file whose data it would ignore, since `durable` is off.

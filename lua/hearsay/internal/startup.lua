@@ -175,7 +175,7 @@ end
 -- Refuses to start beside another file whose data the script would ignore.
 local function check_other_files()
   local _ <close> = guard
-  if require("hearsay.internal.folder").other_files()[1] then
+  if require("hearsay.internal.folder").has_unopened_log() then
     require("hearsay.durable.old_files").settle_rest(open_store)
   end
 end
