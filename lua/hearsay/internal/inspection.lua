@@ -126,6 +126,7 @@ local answers = {}
 
 -- Returns the declared fields of each type of message that clients may send.
 ---@param fields table
+---@return table
 function answers.fields(fields)
   return fields
 end
