@@ -7,12 +7,14 @@ local expect = require "hearsay.internal.expect"
 local malformed = require "hearsay.malformed"
 local replica = require "hearsay.crdt.replica"
 
-local getmetatable, is_in_node, math_type, type = getmetatable, replica.is_in_node, math.type, type
+local math_type, type = math.type, type
 
 local arguments = {}
 
---- Reads `[name,] value`. In a running node it refuses a name. That string may also be meant as a
---- key, as in `likes:add("post1", 1)`, and ignoring either argument would lose data.
+local is_in_node = false -- remembers replica.is_in_node, so that the usual change needs no call
+
+-- Reads `[name,] value`. In a running node it refuses a name. That string may also be meant as a
+-- key, as in `likes:add("post1", 1)`, and ignoring either argument would lose data.
 ---@param where string the method's name, for errors
 ---@param what string how errors call the value, such as "an element"
 ---@param object any the method's `self`
@@ -20,10 +22,10 @@ local arguments = {}
 ---@param second any
 ---@return string? name nil if the library must choose it
 ---@return any value
-function arguments.name_and_value(where, what, object, first, second)
-  if type(object) ~= "table" or not getmetatable(object) then
-    expect.object(object, where)
-  elseif not is_in_node() then
+local function read(where, what, object, first, second)
+  expect.object(object, where)
+  is_in_node = replica.is_in_node()
+  if not is_in_node then
     expect.that(where, type(first) == "string" and second ~= nil, "a replica's id, a string, and "
       .. what, first, "Only after init may a node leave out the id")
     return first, second
@@ -34,30 +36,36 @@ function arguments.name_and_value(where, what, object, first, second)
   return nil, first
 end
 
---- Reads `[name,] value` for a method that needs a JSON value.
----@param where string
----@param what string
----@param object any
+--- Reads `[name,] value` for a method that takes any JSON value.
+---@param where string the method's name, for errors
+---@param what string how errors call the value, such as "an element"
+---@param object any the method's `self`
 ---@param first any
 ---@param second any
----@return string? name
+---@return string? name nil if the library must choose it
 ---@return any value
-function arguments.name_and_json(where, what, object, first, second)
-  local name, value = arguments.name_and_value(where, what, object, first, second)
+function arguments.name_and_value(where, what, object, first, second)
+  if is_in_node and first ~= nil and second == nil then
+    return nil, first
+  end
+  local name, value = read(where, what, object, first, second)
   expect.that(where, value ~= nil, what, value)
   return name, value
 end
 
 --- Reads `[name,] delta` for a counter's `add`. A delta that is no integer may come from a client,
 --- so it raises error 12, which becomes the reply.
----@param where string
----@param object any
+---@param where string the method's name, for errors
+---@param object any the method's `self`
 ---@param first any
 ---@param second any
----@return string? name
+---@return string? name nil if the library must choose it
 ---@return integer delta
 function arguments.name_and_delta(where, object, first, second)
-  local name, delta = arguments.name_and_value(where, "a delta", object, first, second)
+  if is_in_node and second == nil and math_type(first) == "integer" then
+    return nil, first
+  end
+  local name, delta = read(where, "a delta", object, first, second)
   if math_type(delta) ~= "integer" then
     error(select(2, malformed("add", "a delta, an integer", delta)), 0)
   end

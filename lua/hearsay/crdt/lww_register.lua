@@ -78,7 +78,7 @@ end
 ---@param value any any JSON value, including json.null
 function Register:set(replica, value)
   local id
-  id, value = arguments.name_and_json("lww_register.set", "a value", self, replica, value)
+  id, value = arguments.name_and_value("lww_register.set", "a value", self, replica, value)
   id = id or names.reserved(self)
   intake.check_depth(value)
   intake.check_memory()

@@ -82,7 +82,7 @@ end
 ---@return hearsay.errors.err? # abort if this replica's count of adds would overflow 64 bits
 function ORSet:add(replica, element)
   local id
-  id, element = arguments.name_and_json("or_set.add", "an element", self, replica, element)
+  id, element = arguments.name_and_value("or_set.add", "an element", self, replica, element)
   intake.check_depth(element)
   intake.check_memory()
   local text = text_of(element)
