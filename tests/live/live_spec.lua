@@ -85,9 +85,12 @@ describe("./live", function()
       .. "--nemesis kill,pause,partition --nemesis-interval 1"):format(url,
       sh:path("store"))
     for _ = 1, 2 do
-      local results = json.decode(sh:run(command).out)
-      assert.is_true(results["valid?"], results["verdict-record"].headline)
-      assert.is_true(results.net.servers["send-count"] > 100)
+      -- Each run must be valid, but a busy machine may send few messages in three seconds.
+      lab.await("a run with over 100 messages", function()
+        local results = json.decode(sh:run(command).out)
+        assert.is_true(results["valid?"], results["verdict-record"].headline)
+        return results.net.servers["send-count"] > 100
+      end)
     end
     assert.equal(12, json.decode(ask("two", "n0", '{"type": "live_cut"}').out).code)
     assert.equal(0, ask("two", "lin-kv", '{"type": "write", "key": "k", "value": 5}').status)
