@@ -56,7 +56,7 @@ for _, file in ipairs(shell.lines(shell.output("ls " .. FOLDER) .. "\n")) do
           if section.kind == kind then
             local screen, status = recording.run(folder, section)
             local text = ("%s\n[status %d]"):format(screen, status)
-            if os.getenv("UPDATE") == "1" then
+            if os.getenv("UPDATE") == "1" and section.text ~= text then
               section.text = text
               shell.write(FOLDER .. file, recording.format(parsed))
             end
