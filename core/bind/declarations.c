@@ -3,6 +3,8 @@
 #include "node/declaration.h"
 #include "node/node.h"
 
+#include <stddef.h>
+
 static const char *const type_names[] = {[FIELD_TEXT] = "a string",
                                          [FIELD_INTEGER] = "an integer",
                                          [FIELD_FLAG] = "true or false",
@@ -33,9 +35,10 @@ static bool fits(lua_State *L, const struct declaration_field *field)
 const struct declaration_kind *bind_check_kind(lua_State *L, int argument)
 {
   const struct declaration_kind *kind = declaration_kind_named(bind_check_slice(L, argument));
-  if (kind == nullptr)
-    luaL_error(L, "unknown kind of fact \"%s\"", lua_tostring(L, argument));
-  return kind;
+  if (kind != nullptr)
+    return kind;
+  luaL_error(L, "unknown kind of fact \"%s\"", lua_tostring(L, argument));
+  unreachable();
 }
 
 /* --- from Lua ------------------------------------------------------------------------- */
