@@ -8,7 +8,6 @@ local comments = require "docs.comments"
 local describe_module = dofile("tests/project/docs/api.lua")
 local files = require "docs.files"
 local json = require "hearsay.json"
-local lists = require "sim.base.lists"
 local shell = dofile("tests/helpers/shell.lua")
 
 local function lines_of(command)
