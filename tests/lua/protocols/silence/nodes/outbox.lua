@@ -7,7 +7,10 @@ local seen = require "hearsay.seen"
 
 local parameters = node.parameters({ snapshot = false }, ...)
 
-local values = durable.keep("values", seen.new())
+local values = seen.new()
+if node.has_disk then -- the other trials kill a node in memory on purpose, and need no warning
+  durable.keep("values", values)
+end
 
 local box = outbox.start {
   name = "texts",
