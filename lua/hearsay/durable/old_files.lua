@@ -1,7 +1,8 @@
 --- The files of release 0.18.0 and earlier, which kept each object in a log of its own. No other
 --- module knows them, and this one is loaded only if a node's folder has files beside its store.
 ---
---- The file of the object NAME is called NAME.log, or just NAME. Under the key "data" it has a
+--- The file of the object NAME is called NAME.log. A file of any other name may be a log of the
+--- script, so we import it only if the option `was` names it. Under the key "data" the file has a
 --- set's lists of values, a CRDT's state, or the parts of a map's records. A map's chunks are under
 --- the key "cells". Each list, state or record is a valid piece of the store as it is.
 ---
@@ -63,16 +64,12 @@ end
 
 -- Returns the names of the node's files that may hold a shelf's object.
 ---@param shelf hearsay.durable.shelf.Shelf
----@param is_fresh? boolean if so, a log that has just the object's name is the script's own
 ---@return string[]
-local function files_of(shelf, is_fresh)
+local function files_of(shelf)
   if not IS_OLD_KIND[shelf.form.kind] then
     return {}
   end
   local found = { shelf.name .. ".log" }
-  if not is_fresh then
-    table.insert(found, shelf.name)
-  end
   if shelf.was then
     lists.append(found, { shelf.was .. ".log", shelf.was })
   end
@@ -218,7 +215,7 @@ end
 ---@param shelf hearsay.durable.shelf.Shelf
 ---@return boolean has_loaded
 function old_files.import(stored, shelf)
-  local name = files_of(shelf, names().is_fresh(stored))[1]
+  local name = files_of(shelf)[1]
   return name ~= nil and import_file(stored, shelf, name)
 end
 
@@ -227,8 +224,9 @@ end
 function old_files.refuse_moved()
   local moved = {}
   for _, shelf in ipairs(registry.all) do
-    local name = files_of(shelf)[1]
-    local old <close> = name and open(name)
+    -- The script may have imported a file of just that name, and no longer name it with `was`.
+    local name = files_of(shelf)[1] or host.has_file(shelf.name) and shelf.name
+    local old <close> = name and open(name) or nil
     if old and select(2, find_end(old)) then
       table.insert(moved, name)
     end

@@ -82,16 +82,26 @@ describe("the files of release 0.18.0", function()
   end)
 
   for _, name in ipairs({ "set.db", "user.logins", "user.log.2", "pages" }) do
-    it("are imported or refused under the name " .. name, function()
+    it("are refused under the name " .. name .. ", until `was` names them", function()
       local old = { [name] = files["set.log"] }
-      assert.matches(name .. " has an object of release 0.18.0",
-        lab.boot(lab.start('durable.keep("other", seen.new())'), old), 1, true)
-      local nodes = lab.start(([[local set = durable.keep(%q, seen.new())
-        on("read", function() return #set end)]]):format(name))
+      for _, kept in ipairs({ "other", name }) do
+        assert.matches(name .. " has an object of release 0.18.0",
+          lab.boot(lab.start(("durable.keep(%q, seen.new())"):format(kept)), old), 1, true)
+      end
+      local nodes = lab.start(([[local set = durable.keep(%q, seen.new(), { was = %q })
+        on("read", function() return #set end)]]):format(name, name))
       assert.is_nil(lab.boot(nodes, old))
       assert.equal(3, lab.ask(nodes, "read"))
     end)
   end
+
+  it("are not taken from an earlier log of the script that has the name of an object", function()
+    local nodes = lab.start([[local set, own = durable.keep("pages", seen.new()), nil
+      node.on_init(function() own = assert(require("hearsay.log").open("pages")) end)
+      on("read", function() return { #set, #own:entries("data") > 0 } end)]])
+    assert.is_nil(lab.boot(nodes, { pages = files["set.log"] }))
+    assert.same({ 0, true }, lab.ask(nodes, "read"))
+  end)
 
   it("are not taken from a later log that has the name of an object", function()
     local nodes = lab.start([[local set = durable.keep("pages", seen.new())
