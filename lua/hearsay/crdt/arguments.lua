@@ -13,8 +13,8 @@ local arguments = {}
 
 local is_in_node = false -- remembers replica.is_in_node, so that the usual change needs no call
 
--- Reads `[name,] value`. In a running node it refuses a name. That string may also be meant as a
--- key, as in `likes:add("post1", 1)`, and ignoring either argument would lose data.
+-- Reads `[name,] value`. In a running node it refuses a second argument, even a number. The first
+-- may be meant as a key, as in `likes:add(7, 1)`, and ignoring either would lose data.
 ---@param where string the method's name, for errors
 ---@param what string how errors call the value, such as "an element"
 ---@param object any the method's `self`
@@ -29,9 +29,10 @@ local function read(where, what, object, first, second)
     expect.that(where, type(first) == "string" and second ~= nil, "a replica's id, a string, and "
       .. what, first, "Only after init may a node leave out the id")
     return first, second
-  elseif second ~= nil and (type(first) == "string" or type(second) ~= "number") then
-    expect.that(where, false, "only " .. what, second, "After init the node names its replica, so "
-      .. "leave the name out. Only hearsay.crdt.map takes a key or a ttl")
+  elseif second ~= nil then
+    require("hearsay.internal.misuse").raise(("%s: expected only %s, got two arguments. After init "
+      .. "the node names its replica, so leave the name out. Only hearsay.crdt.map takes a key or a "
+      .. "ttl"):format(where, what))
   end
   return nil, first
 end
