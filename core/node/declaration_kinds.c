@@ -93,6 +93,8 @@ const struct declaration_kind declaration_kinds[] = {
 
   /* The script has called durable.keep on a node without a disk. */
   {"kept without a disk", SIM, {}},
+  /* The script gossips a replica at this line, and does not keep it. */
+  {"replica in memory", SIM, {TEXT("place", KEY)}},
   /* The nodes share an object, so their copies must come to agree. */
   {"shared replica", SIM, {}},
   /* The script survives this unusual fault, such as "new-disk". */

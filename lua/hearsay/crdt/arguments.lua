@@ -31,8 +31,8 @@ local function read(where, what, object, first, second)
     return first, second
   elseif second ~= nil then
     require("hearsay.internal.misuse").raise(("%s: expected only %s, got two arguments. After init "
-      .. "the node names its replica, so leave the name out. Only hearsay.crdt.map takes a key or a "
-      .. "ttl"):format(where, what))
+      .. "the node names its replica, so leave the name out. Only hearsay.crdt.map takes a key or "
+      .. "a ttl"):format(where, what))
   end
   return nil, first
 end

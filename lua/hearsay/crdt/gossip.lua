@@ -1,6 +1,6 @@
 --- Keeps a replicated data type equal on all nodes: once a window each node sends one message.
 --
---     local total = pn_counter.new()
+--     local total = durable.keep("total", pn_counter.new())
 --     require("hearsay.crdt.gossip").start(total, { window = 0.5 })
 --
 -- A change reaches everybody within about 2 log2(n) windows. A g_set sends only its new elements.
@@ -11,10 +11,10 @@
 --
 -- A map has messages of its own, which hearsay.crdt.map describes.
 --
--- Survives loss, duplication, reordering, pauses and partitions. A node with a disk stores the
--- replica, as `durable.keep` does. After a restart, a node without a disk gets back what the others
--- have heard from it. Changes that it had sent to nobody are lost, and so is all data if all nodes
--- restart.
+-- Survives loss, duplication, reordering, pauses and partitions. A restarted node gets back what
+-- the others have heard from it. Changes that it had sent to nobody are lost, and so is all data
+-- if all nodes restart. So a real node with a disk starts only if the script gives the replica to
+-- hearsay.durable, or passes `durable = false`.
 -- @module hearsay.crdt.gossip
 
 -- A message brings all changes that the sender knows, so it also passes on what others said. The
@@ -51,10 +51,10 @@ local gossip = {}
 -- @tparam[opt] table options
 -- @tparam[opt=1] number options.window seconds from one message of a node to the next. For a map
 --   the default is 0.1
--- @tparam[opt="state"] string options.name the type of the messages, and the name under which the
---   replica is stored, unless the script gives it to `durable.keep`. Each replica needs its own
--- @tparam[opt] boolean options.durable whether to store the replica; default: `node.has_disk`. Pass
---   false if its data may be lost, or if the script stores it in another way
+-- @tparam[opt="state"] string options.name type of the messages; each replica of a script needs its
+--   own
+-- @tparam[opt] boolean options.durable whether hearsay.durable must store the replica; default:
+--   `node.has_disk`. Pass false if its data may be lost, or if the script stores it in another way
 -- @raise on unknown options, an option out of its range, or a map with the option `replica`
 function gossip.start(replica, options)
   expect.that("gossip.start", (type(replica) == "table" or type(replica) == "userdata")
@@ -64,7 +64,7 @@ function gossip.start(replica, options)
   local class_name = type(class) == "table" and rawget(class, "__name")
   options = take_options("gossip.start", OPTIONS, given)
   if options.durable or options.durable == nil and node.has_disk then
-    require("hearsay.durable.objects").keep_by_default("gossip.start", options.name, replica)
+    require("hearsay.crdt.storage").expect(replica, class_name, options.durable)
   end
   if node.is_checked then
     require("hearsay.internal.replicas").note_shared(replica, options.name, options.window)

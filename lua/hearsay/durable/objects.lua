@@ -69,16 +69,4 @@ function objects.keep(name, object, was)
   return shelf
 end
 
---- Keeps an object once the script's main part has ended, unless the script has kept it by then.
----@param where string the function that the script has called
----@param name string
----@param object any
-function objects.keep_by_default(where, name, object)
-  table.insert(startup.before_store, function()
-    if not registry.shelves[object] then
-      objects.keep(registry.check_name(where, name), object)
-    end
-  end)
-end
-
 return objects

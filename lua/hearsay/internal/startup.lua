@@ -24,7 +24,6 @@ local PART = "on_init" -- the name under which the start reports the node's heal
 local running = coroutine.running
 
 ---@class hearsay.internal.startup
----@field before_store function[] may still keep objects; they run before the store is opened
 ---@field loads function[] load the objects of durable.keep
 ---@field on_init function[] the functions of node.on_init
 ---@field last_on_init function? runs after those
@@ -32,8 +31,7 @@ local running = coroutine.running
 ---@field unfinished_inits table<thread, integer?> the coroutines of those that have begun, and not
 ---   returned, each with its function's place in `on_init`
 ---@field has_id boolean whether the node has taken its `init`
-local startup = { before_store = {}, loads = {}, on_init = {}, unfinished_inits = {},
-  has_id = false }
+local startup = { loads = {}, on_init = {}, unfinished_inits = {}, has_id = false }
 
 local has_failed, first_error = false, nil -- recording them needs no memory, which may be the cause
 local start_ended = node.condition()
@@ -163,9 +161,6 @@ end
 
 -- Opening the store refuses data that the script does not keep, even if it keeps none.
 local function load_store()
-  for _, keep in ipairs(startup.before_store) do
-    keep()
-  end
   open_store()
   for _, load in ipairs(startup.loads) do
     load()
@@ -184,7 +179,7 @@ end
 ---@param msg table
 local function run_on_init(msg)
   startup.on_init[#startup.on_init + 1] = startup.last_on_init
-  if startup.before_store[1] or startup.loads[1] or host.has_file("hearsay.store") then
+  if startup.loads[1] or host.has_file("hearsay.store") then
     table.insert(startup.on_init, 1, load_store)
   end
   for place in ipairs(startup.on_init) do

@@ -123,7 +123,6 @@ describe("no error comes from", function()
     "local a = m('seen').new({ 1, 2 }) m('seen').new(a:since(1)):merge(a:since(0))",
     "m('json').encode(m('log').new():read('k'))",
     "m('seen').new():add(1, nil) m('tasks'):lock() node:now()",
-    "m('crdt.or_set').new():add(m('seen').new({ 1 }):values(), 1)",
   }) do
     it(code, function()
       assert.is_nil(error_of(code))

@@ -3,7 +3,7 @@
 
 ---Keeps a replicated data type equal on all nodes: once a window each node sends one message.
 ---
----    local total = pn_counter.new()
+---    local total = durable.keep("total", pn_counter.new())
 ---    require("hearsay.crdt.gossip").start(total, { window = 0.5 })
 ---
 ---A change reaches everybody within about 2 log2(n) windows. A g_set sends only its new elements.
@@ -14,17 +14,17 @@
 ---
 ---A map has messages of its own, which hearsay.crdt.map describes.
 ---
----Survives loss, duplication, reordering, pauses and partitions. A node with a disk stores the
----replica, as `durable.keep` does. After a restart, a node without a disk gets back what the others
----have heard from it. Changes that it had sent to nobody are lost, and so is all data if all nodes
----restart.
+---Survives loss, duplication, reordering, pauses and partitions. A restarted node gets back what
+---the others have heard from it. Changes that it had sent to nobody are lost, and so is all data
+---if all nodes restart. So a real node with a disk starts only if the script gives the replica to
+---hearsay.durable, or passes `durable = false`.
 ---@class hearsay.crdt.gossip
 local gossip = {}
 
 ---@class hearsay.crdt.gossip.start.options
 ---@field window? number (default 1) seconds from one message of a node to the next. For a map the default is 0.1
----@field name? string (default "state") the type of the messages, and the name under which the replica is stored, unless the script gives it to `durable.keep`. Each replica needs its own
----@field durable? boolean whether to store the replica; default: `node.has_disk`. Pass false if its data may be lost, or if the script stores it in another way
+---@field name? string (default "state") type of the messages; each replica of a script needs its own
+---@field durable? boolean whether hearsay.durable must store the replica; default: `node.has_disk`. Pass false if its data may be lost, or if the script stores it in another way
 
 ---Starts to share a replica. Call in the script's main part.
 ---

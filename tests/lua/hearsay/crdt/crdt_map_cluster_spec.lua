@@ -368,7 +368,7 @@ describe("a map in a cluster", function()
           nodes:run(0.025)
         end
         assert.same({ "later", "load", "stays" }, call("n2", "keys"))
-        assert.matches('"state" in hearsay.store is an old copy', nodes:log("n2"))
+        assert.matches('"map" in hearsay.store is an old copy', nodes:log("n2"))
         assert.equal("", nodes:log("n1"))
         nodes:restart("n2")
         assert.same({ "later", "load", "stays" }, call("n2", "keys"))

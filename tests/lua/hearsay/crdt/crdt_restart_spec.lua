@@ -6,6 +6,7 @@ local testing = require "hearsay.testing"
 local SCRIPT = [[
 local node = require "hearsay"
 local object = require("hearsay.crdt.%s").new()
+if node.has_disk then require("hearsay.durable").keep("state", object) end
 require("hearsay.crdt.gossip").start(object, { window = 1 })
 node.on("change", function(msg)
   local value = msg.body.value

@@ -1,4 +1,4 @@
--- A real node with a disk stores each replica that it gossips, unless its script says otherwise.
+-- A real node with a disk gossips no replica that it would lose, unless its script allows that.
 
 local shell = dofile("tests/helpers/shell.lua")
 local testing = require "hearsay.testing"
@@ -45,18 +45,17 @@ describe("the gossip of a replica", function()
   end
 
   for name, kind in pairs({ counter = COUNTER, set = SET, map = MAP, class = OWN_CLASS }) do
-    for setup, stored_as in pairs({ ["gossip.start(object)"] = "state",
-      ['gossip.start(object, { name = "shared" })'] = "shared",
-      ['gossip.start(object) durable.keep("mine", object)'] = "mine",
-      ['gossip.start(durable.keep("mine", object))'] = "mine" }) do
-      it(("keeps a %s with %s"):format(name, setup), function()
-        local script = write(kind, setup)
-        assert.matches("add_ok", run(DISK, script, "add"))
-        assert.matches('"value":[^,]*7', run(DISK, script, "read"))
-        script = write(kind, ("durable.keep(%q, object)"):format(stored_as))
-        assert.matches('"value":[^,]*7', run(DISK, script, "read"))
-      end)
-    end
+    it("acknowledges no change of a " .. name .. " that is only in memory", function()
+      local out = run(DISK, write(kind, "gossip.start(object)"), "add")
+      assert.matches("node.lua:%d: gossip.start: a restart would lose this replica", out)
+      assert.is_nil(out:find("add_ok"))
+    end)
+
+    it("keeps a " .. name .. " after the call that the error names", function()
+      local script = write(kind, 'gossip.start(object) durable.keep("state", object)')
+      assert.matches("add_ok", run(DISK, script, "add"))
+      assert.matches('"value":[^,]*7', run(DISK, script, "read"))
+    end)
   end
 
   it("loads an or_set whose element is nested as deeply as allowed", function()
@@ -66,9 +65,9 @@ describe("the gossip of a replica", function()
     assert.matches("add_ok", run(DISK, script, "add"))
   end)
 
-  it("shows no change of on_init that a power failure would lose", function()
+  it("shows no change from before the load that a power failure would lose", function()
     local nodes = testing.start(write(COUNTER,
-      'node.on_init(function() object:add(1) end) gossip.start(object)'),
+      'node.on_init(function() object:add(1) end) durable.keep("state", object)'),
       { sync_time = 0.01, disk = true })
     assert.equal(1, nodes:ask("n0", { type = "read" }).value)
     nodes:kill("n0")
@@ -76,24 +75,26 @@ describe("the gossip of a replica", function()
     assert.equal(2, nodes:ask("n0", { type = "read" }).value)
   end)
 
+  it("accepts a set whose elements are stored", function()
+    assert.matches("add_ok", run(DISK,
+      write(SET, 'durable.keep("set", object.elements) gossip.start(object)'), "add"))
+  end)
+
   it("stays in memory without a disk, or with durable = false", function()
-    for options, setup in pairs({ [""] = "gossip.start(object)",
-      [DISK] = "gossip.start(object, { durable = false })" }) do
-      assert.matches("add_ok", run(options, write(COUNTER, setup), "add"))
-      assert.matches('"value":0', run(options, write(COUNTER, setup), "read"))
-    end
+    assert.matches("add_ok", run("", write(COUNTER, "gossip.start(object)"), "add"))
+    assert.matches("add_ok",
+      run(DISK, write(COUNTER, "gossip.start(object, { durable = false })"), "add"))
   end)
 
-  it("does not start with durable = false beside the replica that it has stored", function()
-    assert.matches("add_ok", run(DISK, write(COUNTER, "gossip.start(object)"), "add"))
-    assert.matches("which this script does not keep",
-      run(DISK, write(COUNTER, "gossip.start(object, { durable = false })"), "read"))
+  it("starts in a simulation, which says what real nodes need #simulator", function()
+    local ran = sh:run(("./sim test -w g-counter --disk --time-limit 1 --store %s %s")
+      :format(sh:path("store"), write(COUNTER, "gossip.start(object)")))
+    assert.matches("Note: the replica at%s+%S*node.lua:4%s+is%s+only%s+in%s+memory", ran.out)
   end)
 
-  it("stores the replica with durable = true, whatever node.has_disk says", function()
-    local nodes = testing.start(write(COUNTER, "gossip.start(object, { durable = true })"))
-    assert(nodes:ask("n0", { type = "add" }))
-    nodes:restart("n0")
-    assert.equal(7, nodes:ask("n0", { type = "read" }).value)
+  it("does not start there if the script demands a store that it lacks", function()
+    assert.error_matches(function()
+      testing.start(write(COUNTER, "gossip.start(object, { durable = true })"))
+    end, "a restart would lose this replica")
   end)
 end)

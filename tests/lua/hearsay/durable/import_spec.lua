@@ -30,8 +30,8 @@ local KEEP = [[
 local BY_FILE_NAMES = [[
   local set = durable.keep("set.log", seen.new())
   local total = durable.keep("total.log", crdt.g_counter.new())
-  local open, map = durable.keep("open.log", crdt.or_set.new()), crdt.map.new()
-  require("hearsay.crdt.gossip").start(map, { name = "map" })]] .. USE
+  local open = durable.keep("open.log", crdt.or_set.new())
+  local map = durable.keep("map.log", crdt.map.new())]] .. USE
 local IMPORTED, CHANGED = { 3, 5, 1, 7 }, { 4, 6, 2, 4 }
 
 it("the search for those files creates nothing, not even the target of a link", function()

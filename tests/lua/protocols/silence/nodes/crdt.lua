@@ -58,6 +58,9 @@ local TYPES = {
 }
 local its = TYPES[parameters.type]
 
+if node.has_disk then
+  require("hearsay.durable").keep("replica", replica)
+end
 gossip.start(replica, parameters.type == "map" and {} or { window = 0.3 })
 
 node.on("add", function(msg)
