@@ -64,7 +64,7 @@ function gossip.on_change(spread, fn) end
 ---Starts a policy. Call it in the script's main part.
 ---
 ---Raises on an unknown policy or option, or an option out of its range
----@param options table `policy`: a built-in name, a module, a Lua file or a table; perhaps `topology`; and the options of that policy. A built-in policy leaves out the options of the other built-in ones, with a note. With `durable`, whose default is `node.has_disk`, messages after `add` wait until the value is on disk (hearsay.durable), unless your own policy declares `stores_values = true`. They are stored under `name`, by default "gossip". A script's further sets of values each need a `name`. A set that is stored must keep its name
+---@param options table `policy`: a built-in name, a module, a Lua file or a table; perhaps `topology`; and the options of that policy. A built-in policy leaves out the options of the other built-in ones, with a note. With `durable`, whose default is `node.has_disk`, messages after `add` wait until the value is on disk (hearsay.durable), unless your own policy declares `stores_values = true`. They are stored under `name`, by default "gossip". A script with several sets of values must name each, and a set that is stored must keep its name
 ---@return hearsay.gossip.spread
 function gossip.start(options) end
 
