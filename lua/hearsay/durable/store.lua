@@ -7,7 +7,9 @@
 --- 3. Between two tasks, the gate calls `store.commit`. The form of each object (keyed.lua,
 ---    set.lua, state.lua or crdt/map/disk.lua) turns its changes into pieces of text.
 --- 4. file.lua appends all pieces to the store's log as one commit.
---- 5. The gate syncs that log, and lets the reply go.
+--- 5. That log is an ordinary hearsay.log (core/store/log.h), which writes each entry as a record
+---    of its file (core/store/wal.h).
+--- 6. The gate has that file synced (core/process/sync_thread.h), and lets the reply go.
 ---
 --- A commit happens only while no task is halfway between two waits: a task asks for one only when
 --- it is about to wait. So after a crash, either all changes that a task has made between two waits
