@@ -66,7 +66,7 @@ files.internal = {
   "brief", "codes", "digest", "dispatch", "kafka.gaps", "malformed", "take_options",
   "raft.guards", "raft.machine", "raft.progress", "raft.server", "raft.status", "raft.watchers",
   "crdt.changes", "crdt.delta", "crdt.elements", "crdt.names", "crdt.replica", "crdt.states",
-  "crdt.arguments", "crdt.write_time",
+  "crdt.arguments", "crdt.storage", "crdt.write_time",
   "gossip.graph", "gossip.mismatch", "gossip.policies", "gossip.reconcile",
   "gossip.live_graph", "gossip.own_graph", "gossip.start", "gossip.storage",
 }

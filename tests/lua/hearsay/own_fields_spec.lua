@@ -30,7 +30,7 @@ local OBJECTS = {
   lww_register = crdt("lww_register", "set", "content stamp take"),
   ["a map"] = { names = [[add apply changes discard disk get has increment keys merge node olds
     on_change put refresh remove renew state store timer touched value]],
-    code = "it = m('crdt.map').new() m('crdt.gossip').start(it, { durable = true }) "
+    code = "it = m('crdt.map').new() m('durable').keep('a', it) m('crdt.gossip').start(it) "
       .. "it:on_change(type) function use() it:put('a', 1, { ttl = 9 }) end" },
   ["a map of Raft"] = { names = "add changes clear get parts set",
     code = "it = m('dict').new() function use() it:set('a', 1) end" },
@@ -63,7 +63,8 @@ local OBJECTS = {
 
 for title, object in pairs(OBJECTS) do
   it(title .. " has no new field or method with a plain name", function()
-    local nodes = testing.start(SCRIPT:format(object.code), { nodes = 2, strict = true })
+    local nodes = testing.start(SCRIPT:format(object.code), { nodes = 2, strict = true,
+      disk = object.code:find("keep(", 1, true) ~= nil })
     for _, id in ipairs(nodes.ids) do
       assert(nodes:ask(id, { type = "use" }, 10))
     end

@@ -11,7 +11,7 @@ local PARTS = {
   ["a counter with a large state"] = [[
     local total = require("hearsay.crdt.g_counter").new()
     require("hearsay.crdt.gossip").start(total)
-    local function add(text) total:add(text, 1) end
+    local function add(text) total:merge({ [text] = 1 }) end
     local function size() return total:value() end
   ]],
   raft = [[
