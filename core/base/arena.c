@@ -207,9 +207,11 @@ static void count_request(struct arena *a, size_t from, size_t bytes, int is_met
 
 static int must_refuse(struct arena *a, size_t from, size_t to)
 {
-  const size_t total = a->used_bytes + to - from;
-  if (total <= a->quick_bytes)
+  if (a->used_bytes + to - from <= a->quick_bytes)
     return 0;
+  if (a->used_bytes + to - from > a->most_bytes && a->reclaim != nullptr)
+    a->reclaim(a);
+  const size_t total = a->used_bytes + to - from;
   if (a->reserve_bytes != 0 && to != a->retry_bytes)
     return total > a->most_bytes + a->reserve_bytes;
   return total > a->most_bytes || (a->fail_one_in != 0 && is_chosen_to_fail(a));

@@ -37,6 +37,9 @@ struct arena {
   size_t reserve_bytes;
   void (*on_shortage)(struct arena *a, struct arena_request request); /* may be NULL */
 
+  /* Is called before a request is refused at the limit, and may lower `used_bytes`. May be NULL. */
+  void (*reclaim)(struct arena *a);
+
   /* private */
   struct arena_space *space;
   struct arena_block **lists; /* `free`, or the pool of the space */

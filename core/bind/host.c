@@ -193,11 +193,7 @@ static int load_file(lua_State *L)
 static int is_utf8(lua_State *L)
 {
   const struct slice text = bind_check_slice(L, 1);
-  const char *at = text.data, *end = text.data + text.length;
-  /* utf8_text_end also stops at the ASCII characters that JSON escapes. */
-  while ((at = utf8_text_end(at, end)) < end && (unsigned char)*at < 0x80)
-    at++;
-  lua_pushboolean(L, at == end);
+  lua_pushboolean(L, utf8_is_valid(text.data, text.length));
   return 1;
 }
 

@@ -122,8 +122,27 @@ static int set_up(lua_State *L)
   return 0;
 }
 
+static void sweep(struct state_data *d, size_t bytes)
+{
+  struct state_dicts *dicts = &d->dicts;
+  if (dicts->pool.garbage == nullptr)
+    return;
+  btree_sweep(&dicts->pool, bytes);
+  if (dicts->charged_bytes <= dicts->pool.bytes)
+    return;
+  d->memory.used_bytes -= dicts->charged_bytes - dicts->pool.bytes;
+  d->charged_bytes -= dicts->charged_bytes - dicts->pool.bytes;
+  dicts->charged_bytes = dicts->pool.bytes;
+}
+
+static void reclaim(struct arena *memory)
+{
+  sweep((struct state_data *)memory, SIZE_MAX);
+}
+
 static void free_data(struct state_data *d)
 {
+  sweep(d, SIZE_MAX);
   arena_free(&d->memory);
   bytes_free(&d->folders);
   chunks_free(d->own_chunks);
@@ -149,6 +168,7 @@ lua_State *state_new(const struct state_options *options, struct error *e)
   if (d == nullptr)
     return nullptr;
   arena_init(&d->memory, most_bytes, options->space);
+  d->memory.reclaim = reclaim;
   if (options->shared != nullptr)
     arena_pool(&d->memory);
   if (limits == nullptr) /* such a state, like the simulator's, has many large strings and lists */
@@ -290,9 +310,15 @@ void *state_push_array(lua_State *L, size_t count, size_t item_bytes)
   return lua_newuserdatauv(L, size_bytes, 0);
 }
 
+void state_sweep(lua_State *L, size_t bytes)
+{
+  sweep(state_data(L), bytes);
+}
+
 size_t state_live_bytes(lua_State *L)
 {
   (void)lua_gc(L, LUA_GCCOLLECT);
+  state_sweep(L, SIZE_MAX);
   return state_data(L)->memory.used_bytes;
 }
 
@@ -314,7 +340,7 @@ void state_charge(lua_State *L, size_t *charged, size_t bytes)
   }
   if (d->memory.used_bytes <= d->memory.most_bytes)
     return;
-  (void)lua_gc(L, LUA_GCCOLLECT);
+  (void)state_live_bytes(L);
   const size_t max_bytes = d->memory.most_bytes + d->memory.reserve_bytes;
   if (d->memory.used_bytes > max_bytes) {
     state_charge(L, charged, 0); /* for now: the script needs memory to handle the error */

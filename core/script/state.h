@@ -60,6 +60,10 @@ void state_pace(lua_State *L);
  * Costs a few instructions if the amount is unchanged. */
 void state_charge(lua_State *L, size_t *charged, size_t bytes);
 
+/* Frees about `bytes` of the garbage that dicts have left (store/btree.h). Call it often, since Lua's
+ * collector does not. All garbage is freed before the memory limit refuses anything. Never raises. */
+void state_sweep(lua_State *L, size_t bytes);
+
 /* Pushes a userdata for an array whose length comes from input, and returns it. Raises. */
 void *state_push_array(lua_State *L, size_t count, size_t item_bytes);
 

@@ -5,6 +5,7 @@
 #include "base/arena.h"
 #include "base/bytes.h"
 #include "base/tally.h"
+#include "store/btree.h"
 
 #include <lua.h>
 
@@ -33,6 +34,13 @@ struct state_modules {
   struct tally missing; /* names of modules */
 };
 
+/* The dicts of a state share one pool, so that their garbage can outlive them. */
+struct state_dicts {
+  struct btree_pool pool;
+  size_t charged_bytes;  /* see state_charge */
+  const void *metatable; /* of the userdata that are a struct dict (bind/dict.c); or NULL */
+};
+
 struct state_data {
   struct arena memory; /* must be first: see pins.c */
   void *owner;         /* see state.h */
@@ -40,9 +48,10 @@ struct state_data {
   char *root;
   int is_sandboxed;
   size_t collected_bytes; /* the part of charged_bytes that has paced the collector */
-  size_t charged_bytes;   /* memory of sets and logs */
+  size_t charged_bytes;   /* memory of sets, dicts and logs */
   size_t most_text_bytes; /* the longest encoding of a value */
   char memory_error[96];  /* the error text for the memory limit */
+  struct state_dicts dicts;
   struct state_mark array_mark, raw_mark; /* see value.h */
   struct state_mark lazy_mark;            /* see lazy.h */
   int name_key;                           /* the reference of the string "__name" */

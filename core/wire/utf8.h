@@ -73,4 +73,14 @@ static inline const char *utf8_text_end(const char *p, const char *end)
   return p == end || (unsigned char)*p < 0x80 ? p : utf8_mixed_end(p, end);
 }
 
+/* Whether a text is well-formed UTF-8. */
+static inline bool utf8_is_valid(const char *text, size_t length)
+{
+  const char *p = text, *end = text + length;
+  /* utf8_text_end also stops at the ASCII characters that JSON escapes. */
+  while ((p = utf8_text_end(p, end)) < end && (unsigned char)*p < 0x80)
+    p++;
+  return p == end;
+}
+
 #endif

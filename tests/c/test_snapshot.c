@@ -79,13 +79,16 @@ TEST_WITH(a_large_table_costs_bounded_work_and_is_marked, struct fixture *f)
   snapshot_context_free(&context);
 }
 
-TEST_WITH(a_dict_is_one_table_of_its_entries_also_after_its_split, struct fixture *f)
+TEST_WITH(a_dict_is_one_table_of_its_entries, struct fixture *f)
 {
   struct snapshot_context context;
   struct snapshot copy = {};
   assert_string_equal(printed(f, "d = require('hearsay.dict').new() return d"), "{}");
   assert_string_equal(printed(f, "d:set('a', false) d:set('b', {1}) return d"),
                       "{a = false, b = [1]}");
+  assert_string_equal(
+    printed(f, "e = require('hearsay.dict').new() e:add{f = 2.5, s = 'a\\nb'} return e"),
+    "{f = 2.5, s = \"a\\x0Ab\"}");
   assert_false(luaL_dostring(f->L, "for i = 1, 1e4 do d:set('k' .. i, i) end return d"));
   assert_true(lua_checkstack(f->L, SNAPSHOT_SLOTS));
   assert_int_equal(snapshot_context_init(&context, f->node.node, f->L), 0);

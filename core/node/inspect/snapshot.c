@@ -4,6 +4,8 @@
 #include "node/tasks/timer_data.h"
 #include "script/frames.h"
 #include "script/lazy.h"
+#include "store/dict.h"
+#include "wire/json_read.h"
 
 #include <lauxlib.h>
 
@@ -169,6 +171,35 @@ static struct snapshot_atom text_atom(struct copier *c, enum snapshot_type type,
   return atom;
 }
 
+static struct snapshot_atom float_atom(double number)
+{
+  struct snapshot_atom atom = {.type = SNAPSHOT_FLOAT};
+  memcpy(&atom.bits, &number, sizeof number);
+  return atom;
+}
+
+/* Shows a JSON string or number as that Lua value. Any other text, or a long one, stays as it is. */
+static struct snapshot_atom json_atom(struct copier *c, struct slice text)
+{
+  struct bytes scratch = {};
+  struct json_reader r;
+  struct slice string;
+  struct number n;
+  struct snapshot_atom atom;
+  json_reader_init(&r, text, 0, &scratch);
+  const enum json_kind kind = text.length <= MAX_HASHED_BYTES ? json_peek(&r) : JSON_ERROR;
+  if (kind == JSON_STRING && json_read_string(&r, &string) == 0)
+    atom = text_atom(c, SNAPSHOT_STRING, string);
+  else if (kind != JSON_NUMBER || json_read_number(&r, &n) != 0)
+    atom = text_atom(c, SNAPSHOT_WORDS, text);
+  else if (n.is_double)
+    atom = float_atom(n.real);
+  else
+    atom = (struct snapshot_atom){.bits = (uint64_t)n.integer, .type = SNAPSHOT_INTEGER};
+  bytes_free(&scratch);
+  return atom;
+}
+
 static struct snapshot_atom atom_at(struct copier *c, int index)
 {
   lua_State *L = c->L;
@@ -177,9 +208,7 @@ static struct snapshot_atom atom_at(struct copier *c, int index)
   if (lua_isinteger(L, index)) {
     atom.bits = (uint64_t)lua_tointeger(L, index);
   } else if (type == LUA_TNUMBER) {
-    const double number = lua_tonumber(L, index);
-    memcpy(&atom.bits, &number, sizeof number);
-    atom.type = SNAPSHOT_FLOAT;
+    atom = float_atom(lua_tonumber(L, index));
   } else if (type == LUA_TSTRING) {
     struct slice text;
     text.data = lua_tolstring(L, index, &text.length);
@@ -264,52 +293,36 @@ static void copy_table(struct copier *c, struct snapshot_entry *e, int depth)
   }
 }
 
-/* Adds the key and the value at the top of the stack as an entry of a dict. A dict keeps a table as
- * a list of one JSON text: see lua/hearsay/internal/copies.lua. */
-static void add_dict_entry(struct copier *c)
+/* Returns the items of the dict at the top of the stack, or nullptr if it only claims to be one. */
+static const struct dict *dict_at_top(lua_State *L)
 {
-  lua_State *L = c->L;
-  struct snapshot_entry e = {.key = atom_at(c, -2), .span = 1};
-  if (lua_istable(L, -1)) {
-    lua_rawgeti(L, -1, 1);
-    e.value = text_atom(c, SNAPSHOT_WORDS, slice_of(string_at(L, -1)));
-    lua_pop(L, 1);
-  } else {
-    e.value = atom_at(c, -1);
-  }
-  add_entry(c, &e);
-}
-
-/* Adds the entries of the shard at the top of the stack to the copy of its dict. */
-static void copy_shard(struct copier *c, struct snapshot_entry *e, int depth)
-{
-  lua_State *L = c->L;
-  for (lua_pushnil(L); lua_next(L, -2) != 0; lua_pop(L, 1)) { // shard key value
-    if (has_room(c, e, depth)) {
-      add_dict_entry(c);
-    } else if (e->value.is_cut) {
-      lua_pop(L, 2);
-      return;
-    }
-  }
+  const int top = lua_gettop(L);
+  (void)lua_getmetatable(L, top);
+  lua_rawgeti(L, LUA_REGISTRYINDEX, state_data(L)->data_key);
+  lua_rawget(L, -2);
+  const bool has_items = lua_rawget(L, top) == LUA_TUSERDATA && // dict metatable items
+                         lua_getmetatable(L, -1) &&
+                         lua_topointer(L, -1) == state_data(L)->dicts.metatable;
+  const struct dict *d = has_items ? lua_touserdata(L, -2) : nullptr;
+  lua_settop(L, top);
+  return d;
 }
 
 /* Copies a dict as if it were one table of its keys and values. */
 static void copy_dict(struct copier *c, struct snapshot_entry *e, int depth)
 {
-  lua_State *L = c->L;
-  const int dict = lua_gettop(L);
+  const struct dict *d = dict_at_top(c->L);
+  struct btree_cursor cursor = {};
   e->value.type = SNAPSHOT_TABLE;
-  (void)lua_getmetatable(L, dict);
-  lua_rawgeti(L, LUA_REGISTRYINDEX, state_data(L)->data_key);
-  lua_rawget(L, -2);
-  if (lua_rawget(L, dict) == LUA_TTABLE) // dict metatable shards
-    for (int i = 1; !e->value.is_cut && lua_rawgeti(L, -1, i) == LUA_TTABLE; i++) {
-      c->context->work++;
-      copy_shard(c, e, depth);
-      lua_pop(L, 1);
+  if (d != nullptr)
+    btree_seek(&cursor, &d->items, SLICE(""));
+  for (const struct btree_item *item; !e->value.is_cut && (item = btree_next(&cursor)) != nullptr;)
+    if (has_room(c, e, depth)) {
+      struct snapshot_entry entry = {.key = text_atom(c, SNAPSHOT_STRING, btree_key(item)),
+                                     .span = 1};
+      entry.value = json_atom(c, btree_text(item));
+      add_entry(c, &entry);
     }
-  lua_settop(L, dict);
 }
 
 /* Copies an object of the library, such as a protocol. Only the sets and logs in its fields count

@@ -64,11 +64,12 @@ static const struct signature hearsay_ids[] = {
 
 static const struct signature hearsay_dict[] = {
   {"dict.new", 0, "dict.new", nullptr},
-  {"map:get", 1, "Map:get", nullptr},
-  {"map:set", 2, "Map:set", nullptr},
-  {"map:parts", 0, "Map:parts", nullptr},
-  {"map:clear", 0, "Map:clear", nullptr},
-  {"map:add", 1, "Map:add", nullptr},
+  {"dict:get", 1, "Dict:get", nullptr},
+  {"dict:set", 2, "Dict:set", nullptr},
+  {"dict:scan", 2, "Dict:scan", nullptr},
+  {"dict:parts", 0, "Dict:parts", nullptr},
+  {"dict:clear", 0, "Dict:clear", nullptr},
+  {"dict:add", 1, "Dict:add", nullptr},
   {}};
 
 static const struct signature hearsay_durable[] = {

@@ -1,51 +1,66 @@
---- The form of a hearsay.dict in the store. A change is [key, value], or [key] for a removal.
+--- The contents of a hearsay.dict, for hearsay.durable.keyed. The C code notes the keys that
+--- change, and writes and reads the pieces, whose format is in core/store/dict.h.
 
-local json = require "hearsay.json"
 local keyed = require "hearsay.durable.keyed"
 
----@param dict hearsay.dict.Map
----@return fun(): string?
-local function keys(dict)
-  local next_part, part, key = dict:parts(), {}, nil
-  return function()
-    key = next(part, key)
-    if key == nil then
-      part = next_part() or {}
-      key = next(part)
-    end
-    return key
+---@class hearsay.durable.dict.Contents: hearsay.durable.keyed.Contents
+---@field items any see core/bind/dict.c
+local Contents = { kind = "dict", is_replaced_by_load = true }
+Contents.__index = Contents
+
+-- The writer remembers only a key between two pieces, so each piece has the values of its moment.
+---@param items any
+---@param only_changed boolean
+---@return hearsay.durable.keyed.Writer
+local function writer(items, only_changed)
+  local first = ""
+  return function(bytes)
+    local piece
+    piece, first = items:piece(only_changed, first, bytes)
+    return piece, first == nil
   end
 end
 
----@param dict hearsay.dict.Map
----@param key string
----@return any[]
-local function change(dict, key)
-  return { key, dict:get(key) }
+function Contents:all()
+  return writer(self.items, false)
 end
 
----@param dict hearsay.dict.Map
----@param lists fun(): any
-local function load(dict, lists)
+function Contents:changes()
+  return writer(self.items, true)
+end
+
+function Contents:has_changes()
+  return self.items:has_changes()
+end
+
+function Contents:forget_changes()
+  self.items:forget_changes()
+end
+
+function Contents:live_bytes()
+  return self.items:piece_bytes()
+end
+
+---@param pieces fun(): string?
+---@param name string
+function Contents:load(pieces, name)
   local is_first = true
-  for changes in lists do
-    if is_first or changes == json.null then
-      dict:clear()
+  for piece in pieces do
+    if is_first or piece == keyed.START_OVER then
+      self.items:clear()
     end
     is_first = false
-    for _, one in ipairs(changes ~= json.null and changes or {}) do
-      dict:set(one[1], one[2])
+    local why = piece ~= keyed.START_OVER and self.items:load(piece)
+    if why then
+      error(("cannot load %s: %s"):format(name, why), 0)
     end
   end
 end
 
----@type hearsay.durable.keyed.Kind
-local KIND = { name = "dict", is_replaced_by_load = true, keys = keys, change = change,
-  load = load }
-
----@param dict hearsay.dict.Map
+---@param items any
 ---@param shelf hearsay.durable.shelf.Shelf
 ---@return hearsay.durable.keyed.Form
-return function(dict, shelf)
-  return keyed.new(dict, shelf, KIND)
+return function(items, shelf)
+  items:keep()
+  return keyed.new(setmetatable({ items = items }, Contents), shelf)
 end

@@ -1,6 +1,6 @@
---- The form of an object that consists of keys, such as a dict, in the store. The object reports
---- which keys change, and a piece is a list of *changes*, each with all that the object then has
---- under one key. The object says what a change looks like, with a hearsay.durable.keyed.Kind.
+--- The form of an object that consists of keys, such as a dict, in the store. A piece is a list of
+--- *changes*, each with all that the object then has under one key. The object's *contents* write
+--- and read the pieces: see hearsay.durable.dict and hearsay.durable.key_table.
 ---
 --- A compaction writes a change for every key, a slice at a time, and then drops the pieces from
 --- before it began. Each slice has the values of its moment, and later pieces win. So the script
@@ -8,79 +8,86 @@
 
 local gate = require "hearsay.gate"
 local host = require "hearsay.host"
-local json = require "hearsay.json"
 local node = require "hearsay"
 local store = require "hearsay.durable.store"
 
--- The piece after which all earlier ones are obsolete. A crash can come before they are dropped.
-local START_OVER = "null"
 local PIECE_BYTES = 32 << 10
 local PIECE_OVERHEAD = 64 -- about the bytes that the file takes for a piece, besides its text
-local MIN_WASTE = 256 << 10 -- fewer bytes of changes never cause a compaction
+local MIN_WASTE = 256 << 10 -- less waste never causes a compaction
 
---- How to read and write the keys of one kind of object.
----@class hearsay.durable.keyed.Kind
----@field name string
+--- Returns the next piece, of about the given length, and whether it is the last.
+---@alias hearsay.durable.keyed.Writer fun(bytes: integer): string, boolean
+
+--- The keys and values of one object.
+---@class hearsay.durable.keyed.Contents
+---@field kind string see hearsay.durable.Form
 ---@field needs_order? boolean see hearsay.durable.Form
----@field keys fun(object: any): fun(): any returns an iterator over the keys that it has now. The
----   object may change between two calls of the iterator
----@field change fun(object: any, key: any): any[]? nil if there is nothing to write
----@field header? fun(object: any): any[] a change that each piece begins with
----@field load fun(object: any, lists: (fun(): any), name: string) applies the decoded pieces. At
----   json.null it forgets the earlier ones
 ---@field is_replaced_by_load? boolean whether stored data replaces what the object had before
+---@field all fun(self: any): hearsay.durable.keyed.Writer writes all keys. The object may change
+---   between two pieces
+---@field changes fun(self: any): hearsay.durable.keyed.Writer writes the keys that have changed
+---@field has_changes fun(self: any): boolean
+---@field forget_changes fun(self: any)
+---@field live_bytes fun(self: any): integer estimates the length of the pieces of `all`, in O(1).
+---   It need only be right after `forget_changes`, and is 0 if there are no keys
+---@field load fun(self: any, pieces: (fun(): string?), name: string) applies the stored pieces
+---@field note_key? fun(self: any, key: any, value?: any) see hearsay.durable.key_table
+
+---@class hearsay.durable.keyed.Compaction
+---@field write hearsay.durable.keyed.Writer
+---@field first integer the offset of its first piece
+---@field waste_bytes integer the waste that it will drop
+---@field due_bytes integer how much it must write before it lets other tasks run
 
 ---@class hearsay.durable.keyed.Form: hearsay.durable.Form
 ---@field shelf hearsay.durable.shelf.Shelf
----@field object table
----@field access hearsay.durable.keyed.Kind
----@field changed any[] the keys that have changed since the last commit, in order
----@field is_listed table<any, true?> the same keys
----@field base_bytes integer the size of the pieces up to the end of the last compaction
----@field later_bytes integer the size of the pieces since then
----@field compaction? { next_key: fun(): any, first: integer, bytes: integer,
----   earlier_bytes: integer } the one under way
+---@field contents hearsay.durable.keyed.Contents
+---@field live_bytes integer what the stored object would take after a compaction
+---@field waste_bytes integer what it takes besides
+---@field compaction? hearsay.durable.keyed.Compaction the one under way
 ---@field is_compacting? boolean whether its task is running
----@field is_loading? boolean
 ---@field must_rewrite? boolean whether the next commit writes all keys, in place of all pieces
 local Form = {}
 Form.__index = Form
 
-local keyed = {}
+local keyed = {
+  --- The piece after which all earlier ones are obsolete. A crash can come before they are dropped.
+  START_OVER = "null",
+}
 
--- Adds one piece to the shelf, with the changes of as many keys as fit.
+-- Adds one piece to the shelf.
 ---@param self hearsay.durable.keyed.Form
----@param next_key fun(): any
+---@param write hearsay.durable.keyed.Writer
 ---@return integer bytes
----@return boolean is_last whether the iterator has ended
-local function add_piece(self, next_key)
-  local access, object = self.access, self.object
-  local texts, bytes = { access.header and json.encode(access.header(object), true) }, 0
-  local key = next_key()
+---@return boolean is_last
+local function add_piece(self, write)
   host.next_slice()
-  while key ~= nil do
-    local change = access.change(object, key)
-    if change then
-      texts[#texts + 1] = json.encode(change)
-      bytes = bytes + #texts[#texts]
-    end
-    if bytes >= PIECE_BYTES then
-      break
-    end
-    key = next_key()
-  end
-  local piece = "[" .. table.concat(texts, ",") .. "]"
+  local piece, is_last = write(PIECE_BYTES)
   self.shelf:add(piece)
-  return #piece + PIECE_OVERHEAD, key == nil
+  return #piece + PIECE_OVERHEAD, is_last
 end
 
 ---@param self hearsay.durable.keyed.Form
----@param next_key fun(): any
-local function add_pieces(self, next_key)
+---@param write hearsay.durable.keyed.Writer
+---@return integer bytes
+local function add_pieces(self, write)
+  local total = 0
   repeat
-    local bytes, is_last = add_piece(self, next_key)
-    self.later_bytes = self.later_bytes + bytes
+    local bytes, is_last = add_piece(self, write)
+    total = total + bytes
   until is_last
+  return total
+end
+
+-- Notes that the store has all changes, and has taken some more bytes for them. Those bytes are
+-- waste unless the object has grown by as much, and so is all by which it has shrunk.
+---@param self hearsay.durable.keyed.Form
+---@param bytes integer
+local function note_stored(self, bytes)
+  self.contents:forget_changes()
+  local live_bytes = self.contents:live_bytes()
+  self.waste_bytes = math.max(self.waste_bytes + bytes - (live_bytes - self.live_bytes), 0)
+  self.live_bytes, self.shelf.is_changed = live_bytes, false
 end
 
 -- Goes on with the compaction until it ends, or until the disk has no room. In that case a later
@@ -88,23 +95,19 @@ end
 ---@param self hearsay.durable.keyed.Form
 local function compact(self)
   local key, file = self.shelf.key, store.file
-  local run = self.compaction
-    or { next_key = self.access.keys(self.object), first = file:next_offset(key), bytes = 0,
-      earlier_bytes = self.later_bytes }
-  while gate.has_room() do
-    self.compaction = nil -- an error may lose a key of the iterator, so the next try starts anew
-    local bytes, is_last = add_piece(self, run.next_key)
+  self.compaction = self.compaction or { write = self.contents:all(), first = file:next_offset(key),
+    waste_bytes = self.waste_bytes, due_bytes = 0 }
+  local run = assert(self.compaction)
+  while self.compaction == run and gate.has_room() do
+    local bytes, is_last = add_piece(self, run.write)
     store.commit()
-    run.bytes = run.bytes + bytes
-    if is_last then
-      file.logs:commit(key, file:next_offset(key) - 1) -- a restart counts the base up to here
+    run.due_bytes = math.max(run.due_bytes - bytes, 0)
+    if is_last and self.compaction == run then
       file.logs:retain(key, run.first)
-      self.base_bytes = run.bytes
-      self.later_bytes = math.max(self.later_bytes - run.earlier_bytes, 0)
-      return
+      self.compaction, self.waste_bytes = nil, math.max(self.waste_bytes - run.waste_bytes, 0)
+    elseif run.due_bytes == 0 then
+      node.sleep(0)
     end
-    self.compaction = run
-    node.sleep(0)
   end
 end
 
@@ -115,29 +118,16 @@ local function compact_in_task(self)
   self.is_compacting = false
   if not ok then
     node.log("hearsay: warning cannot compact %s: %s", self.shelf.name, why)
-    self.base_bytes, self.later_bytes = self.base_bytes + self.later_bytes, 0
+    -- The error may have lost a key of the writer, so the next try starts anew, after more waste.
+    self.compaction, self.waste_bytes = nil, 0
   end
 end
 
---- Call this before a key changes. Raises if the key or its new value is not JSON.
+--- Call this before a key of a hearsay.durable.key_table changes.
 ---@param key any
 ---@param value? any
 function Form:note_key(key, value)
-  if self.is_loading then
-    return
-  end
-  json.encode({ key, value })
-  if not self.is_listed[key] then
-    self.changed[#self.changed + 1] = key
-    self.is_listed[key] = true
-  end
-end
-
---- Counts a removed value as waste, so that removing data frees the disk.
----@param bytes integer
-function Form:note_removal(bytes)
-  bytes = math.min(bytes, self.base_bytes)
-  self.base_bytes, self.later_bytes = self.base_bytes - bytes, self.later_bytes + bytes
+  self.contents:note_key(key, value)
 end
 
 --- Call this before all keys are removed.
@@ -146,31 +136,29 @@ function Form:note_clear()
 end
 
 function Form:rewrite()
-  self.must_rewrite = true
+  self.must_rewrite, self.compaction = true, nil
   self.shelf:start_over()
-  self.base_bytes, self.later_bytes = 0, 0
-  self.shelf:add(START_OVER)
-  add_pieces(self, self.access.keys(self.object))
+  self.live_bytes, self.waste_bytes = 0, 0
+  self.shelf:add(keyed.START_OVER)
+  note_stored(self, add_pieces(self, self.contents:all()))
   self.must_rewrite = false
 end
 
--- A full disk has no room for a compaction, but an object that has been emptied needs none.
----@param self hearsay.durable.keyed.Form
----@return boolean
-local function frees_full_disk(self)
-  return not gate.has_room() and self.access.keys(self.object)() == nil
-end
-
 function Form:collect()
-  if not (self.shelf.is_changed or self.must_rewrite) then
+  if not (self.shelf.is_changed or self.must_rewrite or self.contents:has_changes()) then
     return false
-  elseif self.must_rewrite or frees_full_disk(self) then
-    self:rewrite()
-  else
-    add_pieces(self, keyed.each(self.changed))
+  elseif not self.must_rewrite then
+    local bytes = add_pieces(self, self.contents:changes())
+    note_stored(self, bytes)
+    if self.compaction then -- it must be quicker than the script, or it might never end
+      self.compaction.due_bytes = self.compaction.due_bytes + 2 * bytes
+    end
   end
-  self.changed, self.is_listed, self.shelf.is_changed = {}, {}, false
-  if not self.is_compacting and self.later_bytes > math.max(self.base_bytes, MIN_WASTE) then
+  -- A full disk has no room for a compaction, but an object that has been emptied needs none.
+  if self.must_rewrite or self.live_bytes == 0 and not gate.has_room() then
+    self:rewrite()
+  end
+  if not self.is_compacting and self.waste_bytes > math.max(self.live_bytes, MIN_WASTE) then
     self.is_compacting = pcall(node.spawn, compact_in_task, self)
   end
   return true
@@ -178,49 +166,28 @@ end
 
 ---@param source hearsay.durable.Source
 function Form:load(source)
-  local base_end = store.file.logs:committed(self.shelf.key) or -1
-  local has_early_data = self.access.keys(self.object)() ~= nil
-  local is_stored = false
-  self.is_loading = true
-  self.access.load(self.object, function()
-    local piece, offset = source.pieces()
-    if not piece then
-      return nil
-    elseif offset and offset > base_end then
-      self.later_bytes = self.later_bytes + #piece + PIECE_OVERHEAD
-    else
-      self.base_bytes = self.base_bytes + #piece + PIECE_OVERHEAD
-    end
-    is_stored = true
+  local contents, bytes = self.contents, 0
+  contents:forget_changes()
+  local has_early_data = contents:live_bytes() > 0
+  contents:load(function()
+    local piece = source.pieces()
+    bytes = bytes + (piece and #piece + PIECE_OVERHEAD or 0)
     host.next_slice()
-    return (json.decode(piece, false, true))
+    return piece
   end, source.name)
-  self.is_loading, self.shelf.is_changed = false, false
-  self.must_rewrite = has_early_data and not (is_stored and self.access.is_replaced_by_load)
+  note_stored(self, bytes)
+  self.must_rewrite = has_early_data and not (bytes > 0 and contents.is_replaced_by_load)
   if self.must_rewrite then
     gate.change()
   end
 end
 
---- Returns an iterator over the items that a list has now, as `keys` of a Kind must.
----@param list any[]
----@return fun(): any
-function keyed.each(list)
-  local place, count = 0, #list
-  return function()
-    place = place + 1
-    return place <= count and list[place] or nil
-  end
-end
-
----@param object table
+---@param contents hearsay.durable.keyed.Contents
 ---@param shelf hearsay.durable.shelf.Shelf
----@param access hearsay.durable.keyed.Kind
 ---@return hearsay.durable.keyed.Form
-function keyed.new(object, shelf, access)
-  return setmetatable({ shelf = shelf, object = object, access = access, kind = access.name,
-    needs_order = access.needs_order, changed = {}, is_listed = {}, base_bytes = 0,
-    later_bytes = 0 }, Form)
+function keyed.new(contents, shelf)
+  return setmetatable({ shelf = shelf, contents = contents, kind = contents.kind,
+    needs_order = contents.needs_order, live_bytes = 0, waste_bytes = 0 }, Form)
 end
 
 return keyed

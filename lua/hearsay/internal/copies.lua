@@ -33,6 +33,14 @@ function copies.thaw(frozen)
   return frozen
 end
 
+--- Estimates the length of a value as JSON, in O(1).
+---@param frozen hearsay.internal.copies.Frozen
+---@return integer
+function copies.size(frozen)
+  local kind = type(frozen)
+  return kind == "table" and #frozen[1] or kind == "string" and #frozen + 2 or 6
+end
+
 --- Returns a copy of a value. Raises if a table is not JSON.
 ---@param value any
 ---@return any

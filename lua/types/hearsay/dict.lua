@@ -19,40 +19,57 @@
 ---      state = values,
 ---    }
 ---
----It stores a copy of a table, and `get` returns a new copy, so only `set` changes it.
----`pairs(stock)` visits its keys and values, in any order. To share a map among nodes without
----Raft, use hearsay.crdt.map.
+---It stores a copy of each value, and `get` returns a new copy, so only `set` changes it. `#stock`
+---is the number of its keys. `pairs(stock)` visits its keys and values as `scan` does. To share a
+---map among nodes without Raft, use hearsay.crdt.map.
+---
+---Cost: `get` and `set` are O(log n), plus the copy. A key takes its bytes, its value's JSON text
+---and about 40 bytes. They count towards `--max-memory`, but Lua's collector never visits them.
 ---@class hearsay.dict
 local dict = {}
 
----Makes an empty map.
----@return hearsay.dict.Map
+---Makes an empty dict.
+---@return hearsay.dict.Dict
 function dict.new() end
 
----@class hearsay.dict.Map
-local a_map = {}
+---@class hearsay.dict.Dict
+local a_dict = {}
 
 ---Returns the value of a key.
 ---@param key string
 ---@return any # value nil if there is none
-function a_map:get(key) end
+function a_dict:get(key) end
 
 ---Sets the value of a key. Raises error 11 for a client's request if the node's memory is full.
 ---@param key string any text in UTF-8
 ---@param value any any JSON value; nil removes the key
-function a_map:set(key, value) end
+function a_dict:set(key, value) end
 
----Returns an iterator over the map's current contents, in parts. Each part is a table of keys and
+---Returns an iterator over the keys that begin with a prefix, and their values. The keys come in
+---the order of their bytes, so "10" is before "9". It visits the dict as it is now, so the loop
+---may wait, and may change the dict. It costs O(log n) to begin.
+---
+---    local names = {}
+---    for name in users:scan("admin:", msg.body.after) do -- one page of a long list
+---      table.insert(names, name)
+---      if #names == 100 then break end
+---    end
+---@param prefix? string by default it visits all keys
+---@param after? string visits only the keys after this one, which need not exist
+---@return fun(): string?, any
+function a_dict:scan(prefix, after) end
+
+---Returns an iterator over the dict's current contents, in parts. Each part is a table of keys and
 ---values. Later calls of `set` do not affect the result, so an unfinished iterator keeps the old
 ---values of changed keys in memory.
 ---@return fun(): table<string, any>?
-function a_map:parts() end
+function a_dict:parts() end
 
 ---Removes all keys.
-function a_map:clear() end
+function a_dict:clear() end
 
 ---Sets every key and value of a part that `parts` returned.
 ---@param part table<string, any>
-function a_map:add(part) end
+function a_dict:add(part) end
 
 return dict

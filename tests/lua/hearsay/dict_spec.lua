@@ -1,54 +1,76 @@
--- #slow
--- A dict that is used like a plain table neither loses data nor shows its insides.
+-- A dict in a node: its memory, and its keys on disk. raft/units/dict_spec.lua tests its methods.
 
+local limits_lab = dofile("tests/lua/hearsay/limits_lab.lua")
 local lab = dofile("tests/lua/hearsay/durable/lab.lua")(teardown)
-local shell = dofile("tests/helpers/shell.lua")
 
-describe("a dict", function()
-  local SCRIPT = [[local stock = durable.keep("stock", dict.new())
-    on("assign", function() stock.milk = 1 end)
-    on("nest", function() stock:set("cart", dict.new()) end)
-    on("fill", function(body)
-      for i = 1, body.count do stock:set("item " .. i, { i, ("x"):rep(100) }) end
-    end)
-    on("sum", function()
-      local sum = 0
-      for key, value in pairs(stock) do
-        sum = sum + value[1]
-        stock:set(key, nil)
+describe("a dict in a node", function()
+  it("has the same values after a restart", function()
+    local nodes = lab.start([[local it = durable.keep("it", dict.new())
+      local values = { 2.0, -0.0, 0.1 + 0.2, math.mininteger, false, json.null, "", "a\0\n\"é", {},
+        json.array(), json.raw(" [1, 2] "), seen.new({ 1 }), ("x"):rep(100000) }
+      on("fill", function() for i, value in ipairs(values) do it:set('"\n' .. i, value) end end)
+      on("read", function()
+        local texts = {}
+        for key, value in pairs(it) do table.insert(texts, key .. json.encode(value)) end
+        return texts
+      end)]])
+    lab.ask(nodes, "fill")
+    local before = lab.ask(nodes, "read")
+    assert.equal(13, #before)
+    nodes:restart("n0")
+    assert.same(before, lab.ask(nodes, "read"))
+  end)
+
+  it("refuses a value that is too deep for a message, if it is stored", function()
+    local nodes = lab.start([[local it = durable.keep("it", dict.new())
+      on("set", function(body)
+        local value = 1
+        for _ = 1, body.depth do value = { value } end
+        it:set("k", value)
+      end)]])
+    lab.ask(nodes, "set", { depth = 124 })
+    for _, depth in ipairs({ 125, 200 }) do
+      assert.equal(12, select(2, nodes:ask("n0", { type = "set", depth = depth })).code)
+    end
+  end)
+
+  local MEMORY = [[local it = dict.new()
+    local function fill(from)
+      for i = from, from + 99 do it:set("k" .. i, ("x"):rep(1000)) end
+    end
+    on("fill", function(body) fill(body.from) return collectgarbage("count") end)
+    on("flood", function() for from = 0, 1e9, 100 do fill(from) end end)
+    on("clear", function(body) it:clear() return #("x"):rep(body.bytes) end)
+    on("replace", function() it = dict.new() end)]]
+
+  local function start_small()
+    return limits_lab.start({ "--max-memory", "4000000" }, lab.script(MEMORY), { strict = false })
+  end
+
+  local function fill_up(nodes)
+    for from = 0, 10000, 100 do
+      local reply, err = nodes:ask("n0", { type = "fill", from = from })
+      if not reply then
+        assert.equal(11, err.code)
+        return from
       end
-      return sum
-    end)]]
-
-  it("refuses an assignment, which it would not store", function()
-    assert.error_matches(function() lab.ask(lab.start(SCRIPT), "assign") end,
-      "%.lua:%d+: a dict has no fields. Write map:set")
-  end)
-
-  it("is no JSON value, since its fields are not its contents", function()
-    assert.error_matches(function() lab.ask(lab.start(SCRIPT), "nest") end,
-      "cannot encode an object of the library")
-  end)
-
-  it("gives its contents to pairs, also while the loop removes them", function()
-    local nodes = lab.start(SCRIPT)
-    for _, count in ipairs({ 0, 1, 5000 }) do
-      lab.ask(nodes, "fill", { count = count })
-      assert.equal(count * (count + 1) // 2, lab.ask(nodes, "sum"))
+      assert.is_true(reply.value < 2500, "the items are outside Lua's heap")
     end
-    assert.equal(0, lab.ask(nodes, "sum"))
+  end
+
+  it("counts towards the memory limit, until it is cleared or dropped", function()
+    local nodes = start_small()
+    for _, way in ipairs({ "clear", "replace", "clear" }) do
+      local count = fill_up(nodes)
+      assert.is_true(count > 2500 and count <= 4000, count)
+      lab.ask(nodes, way, { bytes = 0 })
+      nodes:run(1)
+    end
   end)
 
-  it("is not forgotten without a word, in a spec without a disk", function()
-    local sh = shell.open(finally)
-    local function warnings(options)
-      local spec = sh:write("kill_spec.lua", ([[it("restarts", function()
-        require("hearsay.testing").start(%q, %s):restart("n0")
-      end)]]):format(lab.script(SCRIPT), options))
-      return sh:run("./sim test " .. spec).err
-    end
-    assert.matches("forgets the objects of durable.keep", warnings("{}"))
-    assert.equal("", warnings("{ args = { durable = true } }"))
-    assert.equal("", warnings("{ args = { durable = false } }"))
+  it("stops at the hard limit, and its garbage makes room at once", function()
+    local nodes = start_small()
+    assert.equal(13, select(2, nodes:ask("n0", { type = "flood" })).code)
+    assert.equal(2000000, lab.ask(nodes, "clear", { bytes = 2000000 }))
   end)
 end)

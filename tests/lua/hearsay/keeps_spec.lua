@@ -82,10 +82,10 @@ end)
 describe("an error names the script's line for", function()
   local CUT = "('café'):sub(1, 4)"
   for code, expected in pairs({
-    ["m('dict').new():set(CUT, 1)"] = "map:set: expected a key in UTF-8",
-    ["m('dict').new():set('k', CUT)"] = "map:set: expected a value in UTF-8",
+    ["m('dict').new():set(CUT, 1)"] = "dict:set: expected a key in UTF-8",
+    ["m('dict').new():set('k', CUT)"] = "dict:set: expected a value in UTF-8",
     ["m('dict').new():set('k', 'a \"long\"\\n\\u{d800}')"] = "expected a value in UTF-8",
-    ["m('dict').new():set('k', 0/0)"] = "map:set: expected a value that JSON can hold",
+    ["m('dict').new():set('k', 0/0)"] = "dict:set: expected a value that JSON can hold",
     ["m('log').new():append(CUT, 1)"] = "expected a key in UTF-8",
     ["m('log').new():insert(CUT, 0, 1)"] = "expected a key in UTF-8",
     ["m('log').new():commit(CUT, 0)"] = "expected a key in UTF-8",

@@ -32,7 +32,7 @@ local OBJECTS = {
     on_change put refresh remove renew state store timer touched value]],
     code = "it = m('crdt.map').new() m('durable').keep('a', it) m('crdt.gossip').start(it) "
       .. "it:on_change(type) function use() it:put('a', 1, { ttl = 9 }) end" },
-  ["a map of Raft"] = { names = "add changes clear get parts set",
+  ["a map of Raft"] = { names = "add changes clear get parts scan set",
     code = "it = m('dict').new() function use() it:set('a', 1) end" },
   ["a Raft group"] = { names = [[cancel change commit commit_to compact election follow follower id
     ids is_leader lead leader leader_id limit log machine on_leader open options quorum read rejoin

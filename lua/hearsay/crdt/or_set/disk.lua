@@ -8,8 +8,10 @@
 
 local host = require "hearsay.host"
 local json = require "hearsay.json"
-local keyed = require "hearsay.durable.keyed"
+local key_table = require "hearsay.durable.key_table"
 local sorted = require "hearsay.sorted"
+
+local DOTS_BYTES = 32 -- about the length of a change, without the element's text
 
 ---@param set hearsay.crdt.or_set.ORSet
 ---@return fun(): string?
@@ -18,7 +20,7 @@ local function keys(set)
   for text in pairs(set.entries) do
     texts[#texts + 1] = text
   end
-  return keyed.each(texts)
+  return key_table.each(texts)
 end
 
 ---@param into hearsay.crdt.or_set.ORSet
@@ -61,7 +63,7 @@ end
 local function report_loaded(set)
   local changes = set["hearsay.changes"]
   if changes and next(set.entries) then
-    local next_text = keyed.each(sorted.keys(set.entries))
+    local next_text = key_table.each(sorted.keys(set.entries))
     changes.backlog = function() return next_text(), true end
     changes:deliver()
   end
@@ -85,12 +87,13 @@ end
 ---@param new fun(): hearsay.crdt.or_set.ORSet makes an empty set
 ---@return hearsay.durable.keyed.Form
 return function(set, shelf, new)
-  return keyed.new(set, shelf, {
-    name = "or_set",
+  return key_table.form({
+    kind = "or_set",
     needs_order = true,
-    keys = keys,
+    keys = function() return keys(set) end,
     header = function() return { false, set.seen:state() } end,
-    change = function(_, text) return { text, set.entries[text] } end,
-    load = function(_, lists, name) take_over(set, read(new, lists, name)) end,
-  })
+    change = function(text) return { text, set.entries[text] } end,
+    size = function(text) return set.entries[text] and #text + DOTS_BYTES or 0 end,
+    load = function(lists, name) take_over(set, read(new, lists, name)) end,
+  }, shelf)
 end

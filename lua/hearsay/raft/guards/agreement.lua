@@ -243,6 +243,22 @@ local function may_reload()
   return (node.id ~= cluster.ids[1] or not cluster.peers[1]) and not cluster.skips_reloads
 end
 
+-- Returns the beginning of a state's text, and the length of the whole. It joins only the first
+-- lines, since two more copies of a large state may not fit into the memory.
+---@param lines string[]
+---@return string
+---@return integer
+local function describe(lines)
+  local first, bytes = {}, 0
+  for _, line in ipairs(lines) do
+    if bytes <= SHOWN + 1 then
+      table.insert(first, line)
+    end
+    bytes = bytes + #line
+  end
+  return cut(table.concat(first):sub(1, -2)), bytes
+end
+
 --- Call this after applying an entry that holds changes, but not while a snapshot is reading the
 --- state. If a comparison is due, it reports the state's hash to the simulator. If a test of `save`
 --- and `load` is due, it also reloads the state. It raises if that reload runs out of resources,
@@ -260,16 +276,16 @@ function Agreement:compare_state(index)
     self.period = ok == nil and 2 * self.period or math.huge
     return
   end
-  local text = table.concat(lines)
+  local text, bytes = describe(lines)
   local sum = hash_of(self.state, lines)
-  self.note.what, self.note.text = "state", cut(text:sub(1, -2))
+  self.note.what, self.note.text = "state", text
   host.replica("the state after entry " .. index, sum, self.note)
   local has_saved, places, exact = try(self, "save", self.state.exact_digest, lines)
   if has_saved and places then
     host.replica(("the tables %x after entry %d"):format(places, index), exact, self.note)
   end
   self.period = 1
-  while self.period * BYTES_AN_ENTRY < #text
+  while self.period * BYTES_AN_ENTRY < bytes
     or self.period < MAX_PERIOD and self.period * self.period * EARLY <= count do
     self.period = 2 * self.period
   end
