@@ -33,6 +33,44 @@ void bind_extend_type(lua_State *L, const char *name, const luaL_Reg *meta, cons
   lua_pop(L, 2);
 }
 
+/* Its upvalues are the names of the metamethod and of the type. */
+static int refuse_use(lua_State *L)
+{
+  lua_settop(L, 2);
+  state_require(L, "hearsay.internal.table_use"); // object key table_use
+  lua_getfield(L, -1, "refusals");
+  lua_getfield(L, -1, lua_tostring(L, lua_upvalueindex(1)));
+  lua_pushvalue(L, lua_upvalueindex(2));
+  lua_pushvalue(L, 2);
+  lua_call(L, 2, 0);
+  return 0;
+}
+
+/* Sets a metamethod in the metatable at the top, unless it has that one. */
+static void add_refusal(lua_State *L, const char *metamethod, const char *type)
+{
+  if (lua_getfield(L, -1, metamethod) == LUA_TNIL) {
+    lua_pushstring(L, metamethod);
+    lua_pushstring(L, type);
+    lua_pushcclosure(L, refuse_use, 2);
+    lua_setfield(L, -3, metamethod);
+  }
+  lua_pop(L, 1);
+}
+
+void bind_restrict_type(lua_State *L, const char *name)
+{
+  luaL_getmetatable(L, name); // metatable
+  add_refusal(L, "__len", name);
+  add_refusal(L, "__newindex", name);
+  add_refusal(L, "__pairs", name);
+  bind_push_methods(L, name); // metatable methods
+  lua_createtable(L, 0, 1);
+  add_refusal(L, "__index", name);
+  lua_setmetatable(L, -2);
+  lua_pop(L, 2);
+}
+
 void bind_push_methods(lua_State *L, const char *type)
 {
   luaL_getmetatable(L, type);

@@ -70,8 +70,9 @@ static void push_value(lua_State *L, const struct btree_item *item)
 static int get(lua_State *L)
 {
   const struct dict *d = check(L);
-  const struct btree_item *item =
-    lua_type(L, 2) == LUA_TSTRING ? btree_get(&d->items, bind_check_slice(L, 2)) : nullptr;
+  if (lua_type(L, 2) != LUA_TSTRING)
+    bind_refuse(L, "dict:get", 2, "a key, a string");
+  const struct btree_item *item = btree_get(&d->items, bind_check_slice(L, 2));
   if (item == nullptr)
     lua_pushnil(L);
   else

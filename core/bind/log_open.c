@@ -223,6 +223,7 @@ int bind_log(lua_State *L)
   static const luaL_Reg functions[] = {{"new", new_logs}, {"open", open_logs}, {nullptr, nullptr}};
   bind_new_type(L, LOG_TYPE, meta, methods);
   bind_extend_type(L, LOG_TYPE, log_meta, log_methods);
+  bind_restrict_type(L, LOG_TYPE);
   luaL_newlib(L, functions);
   return 1;
 }

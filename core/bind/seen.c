@@ -29,7 +29,7 @@ struct set {
   size_t charged;
   bool is_kept;     /* by the store of hearsay.durable */
   bool is_gated;    /* messages wait for the values that the script adds */
-  bool awaits_load; /* the store has yet to add the stored values */
+  bool awaits_load; /* it is kept, and the node may not have had its init */
   struct collection collection;
 };
 
@@ -40,11 +40,17 @@ static struct set *check(lua_State *L)
   return s;
 }
 
-static void refuse_early_read(lua_State *L)
+/* Only the main part reads too early. A function in C, such as that of `ipairs`, acts for its
+ * caller. */
+static void refuse_early_read(lua_State *L, struct set *s)
 {
-  lua_Debug caller;
-  if (lua_getstack(L, 1, &caller) && lua_getinfo(L, "S", &caller) && frames_is_scripts(&caller))
-    luaL_error(L, "this object is loaded at init, so read it in node.on_init");
+  s->awaits_load = node_of(L)->id.length == 0;
+  const lua_Debug caller = frames_line(L);
+  if (!s->awaits_load || caller.currentline < 0 || !frames_is_scripts(&caller))
+    return;
+  lua_pushfstring(L, "%s:%d: this object is loaded at init, so read it in node.on_init",
+                  caller.short_src, caller.currentline);
+  (void)lua_error(L);
 }
 
 /* Like `check`, for a method whose result would miss the stored values. */
@@ -52,7 +58,7 @@ static struct set *check_loaded(lua_State *L)
 {
   struct set *s = check(L);
   if (s->awaits_load)
-    refuse_early_read(L);
+    refuse_early_read(L, s);
   return s;
 }
 
@@ -133,7 +139,6 @@ int bind_keep_set(lua_State *L)
   (void)bind_check_seen(L, 1);
   struct set *s = lua_touserdata(L, 1);
   s->is_kept = true;
-  s->awaits_load = false;
   s->is_gated = lua_toboolean(L, 2);
   return 0;
 }
@@ -247,7 +252,7 @@ static int has(lua_State *L)
  * @treturn integer */
 static int version(lua_State *L)
 {
-  lua_pushinteger(L, (lua_Integer)seen_count(check(L)->seen));
+  lua_pushinteger(L, (lua_Integer)seen_count(check_loaded(L)->seen));
   return 1;
 }
 
@@ -276,7 +281,7 @@ static size_t check_version(lua_State *L, int argument)
  * @treturn integer the number of values in it */
 static int since(lua_State *L)
 {
-  struct set *s = check(L);
+  struct set *s = check_loaded(L);
   size_t max_bytes = SIZE_MAX;
   if (lua_type(L, 3) == LUA_TNUMBER && lua_tonumber(L, 3) < (lua_Number)SIZE_MAX)
     max_bytes = lua_tonumber(L, 3) > 0 ? (size_t)lua_tonumber(L, 3) : 0;
@@ -309,7 +314,7 @@ static size_t check_buckets(lua_State *L, lua_Integer count, int argument)
  * @treturn table array of integers */
 static int digest(lua_State *L)
 {
-  struct set *s = check(L);
+  struct set *s = check_loaded(L);
   size_t count = check_buckets(L, luaL_optinteger(L, 2, 64), 2);
   uint64_t sums[SEEN_BUCKETS];
   seen_digest(s->seen, count, sums);
@@ -329,7 +334,7 @@ static int digest(lua_State *L)
  * @treturn integer the number of values in it */
 static int difference(lua_State *L)
 {
-  struct set *s = check(L);
+  struct set *s = check_loaded(L);
   luaL_checktype(L, 2, LUA_TTABLE);
   lazy_fill(L, 2);
   size_t buckets = check_buckets(L, (lua_Integer)lua_rawlen(L, 2), 2);
@@ -370,7 +375,7 @@ static int get(lua_State *L)
   if (lua_type(L, 2) == LUA_TNUMBER)
     push_at(L, check_loaded(L), lua_tointeger(L, 2));
   else
-    lua_rawget(L, lua_upvalueindex(2));
+    lua_gettable(L, lua_upvalueindex(2));
   return 1;
 }
 
@@ -465,6 +470,7 @@ int bind_seen(lua_State *L)
     {nullptr, nullptr}};
   static const luaL_Reg functions[] = {{"new", new_set}, {nullptr, nullptr}};
   bind_new_type(L, SEEN_TYPE, meta, methods);
+  bind_restrict_type(L, SEEN_TYPE);
   luaL_getmetatable(L, SEEN_TYPE); // metatable
   lua_pushvalue(L, -1);
   bind_push_methods(L, SEEN_TYPE); // metatable metatable methods

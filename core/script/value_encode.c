@@ -289,10 +289,20 @@ static bool is_opaque(const struct encoder *c, int index)
 {
   (void)lua_getmetatable(c->L, index);
   lua_rawgeti(c->L, LUA_REGISTRYINDEX, c->data->data_key);
-  const int type = lua_rawget(c->L, -2); /* see node/inspect/snapshot.h */
-  const bool is_marked = type == LUA_TSTRING || (type == LUA_TBOOLEAN && !lua_toboolean(c->L, -1));
+  const bool is_marked = lua_rawget(c->L, -2) != LUA_TNIL; /* see node/inspect/snapshot.h */
   lua_pop(c->L, 2);
   return is_marked;
+}
+
+/* Names the method that returns such a table's contents, if lua/hearsay/internal/table_use.lua has
+ * put it into the metatable. */
+static int refuse_opaque(struct encoder *c, int index)
+{
+  static const char text[] = ": cannot encode an object of the library; take its contents from it";
+  (void)lua_getmetatable(c->L, index);
+  if (value_field(c->L, lua_gettop(c->L), "__hearsay_contents") != LUA_TSTRING)
+    return error_set(c->e, "%s", text);
+  return error_set(c->e, "%s with %s", text, lua_tostring(c->L, -1));
 }
 
 static int encode_table(struct encoder *c, int index)
@@ -311,7 +321,7 @@ static int encode_table(struct encoder *c, int index)
       return encode_table(c, index);
     }
     if (is_opaque(c, index))
-      return error_set(c->e, ": cannot encode an object of the library; take its contents from it");
+      return refuse_opaque(c, index);
     const enum value_twin twin = value_twin_of(c->L, index);
     if (twin == VALUE_RAW_TWIN)
       return encode_raw(c, index);

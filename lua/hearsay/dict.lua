@@ -29,6 +29,7 @@ local digest = require "hearsay.digest"
 local expect = require "hearsay.internal.expect"
 local intake = require "hearsay.internal.intake"
 local registry = require "hearsay.durable.registry"
+local table_use = require "hearsay.internal.table_use"
 
 local hashes -- hearsay.raft.machine.hashes, once a dict has a checksum
 
@@ -43,13 +44,12 @@ Dict.__name = "hearsay.dict"
 Dict.__index = Dict
 Dict.__hearsay_data = ITEMS
 
--- Takes only methods. Data in a field would read back, but neither the store nor a snapshot would
--- have it.
+-- Takes no data even before init, where `stock.milk = 1` would be meant as the first contents.
 ---@param name any
 ---@param value any
 function Dict:__newindex(name, value)
   if type(value) ~= "function" then
-    error("a dict has no fields. Write dict:set(key, value), and read with dict:get(key)", 2)
+    table_use.refusals.__newindex(Dict.__name)
   end
   rawset(self, name, value)
 end
@@ -176,5 +176,7 @@ end
 Dict["hearsay.form"] = function(self, shelf)
   return require("hearsay.durable.dict")(self[ITEMS], shelf)
 end
+
+table_use.restrict(Dict)
 
 return dict

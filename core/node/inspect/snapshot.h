@@ -5,7 +5,8 @@
  *
  * A table counts as data unless it is one of our modules, or its metatable has `__hearsay_data =
  * false`. The library's protocols set that field, so only their sets and logs are copied. For a
- * dict, it is the name of the field with its items (bind/dict.c), which are copied.
+ * dict, it is the name of the field with its items (bind/dict.c), which are copied. The value
+ * true changes nothing here, but any value keeps the JSON encoder from sending the table's fields.
  */
 #ifndef HEARSAY_NODE_INSPECT_SNAPSHOT_H
 #define HEARSAY_NODE_INSPECT_SNAPSHOT_H

@@ -26,6 +26,7 @@ local json = require "hearsay.json"
 local malformed = require "hearsay.malformed"
 local names = require "hearsay.crdt.names"
 local replica = require "hearsay.crdt.replica"
+local table_use = require "hearsay.internal.table_use"
 
 ---@class hearsay.clock.version_vector.Vector
 ---@field counts table<string, integer>
@@ -181,5 +182,7 @@ function Vector:state()
   end
   return state
 end
+
+table_use.restrict(Vector)
 
 return version_vector

@@ -19,6 +19,7 @@ local expect = require "hearsay.internal.expect"
 local malformed = require "hearsay.malformed"
 local names = require "hearsay.crdt.names"
 local registry = require "hearsay.durable.registry"
+local table_use = require "hearsay.internal.table_use"
 local version_vector = require "hearsay.clock.version_vector"
 
 local GCounter = { __name = "hearsay.g_counter" }
@@ -26,7 +27,7 @@ GCounter.__index = GCounter
 
 local g_counter = {}
 
-local CHANGES <const> = "hearsay.changes" -- the field of on_change; plain names are the script's
+local CHANGES <const> = "hearsay.changes" -- the field of on_change
 local MAX <const> = 0x7fffffffffffffff
 
 -- The value of each counter, if it is known, so that `add` need not sum all replicas.
@@ -150,5 +151,7 @@ end
 GCounter["hearsay.form"] = function(self, shelf)
   return require("hearsay.durable.state")(self, shelf)
 end
+
+table_use.restrict(GCounter, { CHANGES })
 
 return g_counter

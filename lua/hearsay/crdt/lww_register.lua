@@ -29,6 +29,7 @@ local lamport = require "hearsay.clock.lamport"
 local malformed = require "hearsay.malformed"
 local names = require "hearsay.crdt.names"
 local registry = require "hearsay.durable.registry"
+local table_use = require "hearsay.internal.table_use"
 local write_time = require "hearsay.crdt.write_time"
 
 ---@class hearsay.crdt.lww_register.Register
@@ -60,7 +61,7 @@ function Register:take(value, stamp)
   if order < 0 then
     return false
   end
-  local text, old = json.encode(value, true), self.content
+  local text, old = json.encode(value, true), self.content or nil
   -- Two different writes have equal stamps only if two replicas used the same name. In that case we
   -- break the tie by comparing the values, so that all replicas choose the same value.
   if order == 0 and text <= old then
@@ -90,7 +91,10 @@ end
 --- Returns a copy of the value.
 ---@return any # nil if there is none
 function Register:value()
-  return self.content and (json.decode(self.content, false, true))
+  if not self.content then
+    return nil
+  end
+  return (json.decode(self.content, false, true))
 end
 
 --- Returns the value with its stamp.
@@ -134,5 +138,7 @@ end
 Register["hearsay.form"] = function(self, shelf)
   return require("hearsay.durable.state")(self, shelf)
 end
+
+table_use.restrict(Register, { "content", "stamp", "hearsay.changes" })
 
 return lww_register

@@ -108,6 +108,7 @@ local map_store = require "hearsay.crdt.map.store"
 local names = require "hearsay.crdt.names"
 local slots = require "hearsay.crdt.map.slots"
 local sorted = require "hearsay.sorted"
+local table_use = require "hearsay.internal.table_use"
 local take_options = require "hearsay.take_options"
 local updates = require "hearsay.crdt.map.updates"
 
@@ -135,21 +136,6 @@ local MAX_WARNINGS = 10
 local Map = { __name = "hearsay.map" }
 Map.__index = Map
 Map.__hearsay_data = false
-
--- The fields that the library sets after it has made the map.
-local LATER = { changes = true, timer = true, pending = true, disk = true, _wall_clocks = true }
-
--- Takes a script's own data fields only while it loads, since every start then sets them again. A
--- later `map[key] = value` would read back, but no disk and no peer would have it.
----@param name any
----@param value any
-function Map:__newindex(name, value)
-  if not LATER[name] and type(value) ~= "function" and self.node and rawget(self.node, "id") then
-    error("a crdt.map takes no new field after init. Write map:put(key, value), and read with "
-      .. "map:get(key)", 2)
-  end
-  rawset(self, name, value)
-end
 
 local map = {}
 
@@ -438,7 +424,7 @@ function Map:keys(prefix)
   return json.array(sorted.keys(found))
 end
 
---- Returns a copy of all entries.
+--- Returns a copy of all entries. `pairs(map)` visits such a copy, in the order of `keys`.
 ---@return table<string, any>
 function Map:value()
   begin(self, "value", "")
@@ -447,6 +433,17 @@ function Map:value()
     entries[key] = decode(self.store:text_of(key))
   end
   return entries
+end
+
+-- Visits the entries as they are now, in the order of `keys`.
+---@return fun(): string?, any
+function Map:__pairs()
+  local entries, place = self:value(), 0
+  local keys = sorted.keys(entries)
+  return function()
+    place = place + 1
+    return keys[place], entries[keys[place]]
+  end
 end
 
 --- Registers a function to call whenever a key's value changes, whether through this node, another
@@ -528,5 +525,8 @@ end
 Map["hearsay.form"] = function(self, shelf)
   return require("hearsay.crdt.map.disk").new(self, shelf)
 end
+
+table_use.restrict(Map, { "changes", "disk", "node", "pending", "timer", "_replica",
+  "_wall_clocks" })
 
 return map

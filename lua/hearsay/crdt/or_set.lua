@@ -41,6 +41,7 @@ local malformed = require "hearsay.malformed"
 local names = require "hearsay.crdt.names"
 local registry = require "hearsay.durable.registry"
 local sorted = require "hearsay.sorted"
+local table_use = require "hearsay.internal.table_use"
 local version_vector = require "hearsay.clock.version_vector"
 
 ---@alias hearsay.crdt.or_set.Entries table<string, table<string, integer>>
@@ -280,5 +281,7 @@ end
 ORSet["hearsay.form"] = function(self, shelf)
   return require("hearsay.crdt.or_set.disk")(self, shelf, or_set.new)
 end
+
+table_use.restrict(ORSet, { "hearsay.changes" })
 
 return or_set

@@ -20,13 +20,14 @@ local g_counter = require "hearsay.crdt.g_counter"
 local malformed = require "hearsay.malformed"
 local names = require "hearsay.crdt.names"
 local registry = require "hearsay.durable.registry"
+local table_use = require "hearsay.internal.table_use"
 
 local PNCounter = { __name = "hearsay.pn_counter" }
 PNCounter.__index = PNCounter
 
 local pn_counter = {}
 
-local CHANGES <const> = "hearsay.changes" -- the field of on_change; plain names are the script's
+local CHANGES <const> = "hearsay.changes" -- the field of on_change
 
 --- Makes a counter at 0.
 -- @treturn pn_counter
@@ -119,5 +120,7 @@ end
 PNCounter["hearsay.form"] = function(self, shelf)
   return require("hearsay.durable.state")(self, shelf)
 end
+
+table_use.restrict(PNCounter, { CHANGES })
 
 return pn_counter

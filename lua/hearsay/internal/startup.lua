@@ -24,6 +24,7 @@ local PART = "on_init" -- the name under which the start reports the node's heal
 local running = coroutine.running
 
 ---@class hearsay.internal.startup
+---@field at_init function[] run as soon as the node has its id, and must not wait
 ---@field loads function[] load the objects of durable.keep
 ---@field on_init function[] the functions of node.on_init
 ---@field last_on_init function? runs after those
@@ -31,7 +32,7 @@ local running = coroutine.running
 ---@field unfinished_inits table<thread, integer?> the coroutines of those that have begun, and not
 ---   returned, each with its function's place in `on_init`
 ---@field has_id boolean whether the node has taken its `init`
-local startup = { loads = {}, on_init = {}, unfinished_inits = {}, has_id = false }
+local startup = { at_init = {}, loads = {}, on_init = {}, unfinished_inits = {}, has_id = false }
 
 local has_failed, first_error = false, nil -- recording them needs no memory, which may be the cause
 local start_ended = node.condition()
@@ -261,6 +262,9 @@ function startup.init(msg)
   host.set_id(cluster.id, place - 1, #cluster.ids, cluster.ids)
   startup.has_id = true
   local _ <close> = guard -- a lack of memory may end the start before it has begun
+  for _, fn in ipairs(startup.at_init) do
+    fn()
+  end
   watch.begin_messages(place)
   pcall(warn_of_arguments)
   run_on_init(msg)

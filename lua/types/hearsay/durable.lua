@@ -21,8 +21,9 @@
 local durable = {}
 
 ---Keeps an object on disk if `node.has_disk`, and returns it. Call it in the script's main part.
----The object is loaded before `node.on_init`, so the main part cannot read it. What the main part
----puts into a dict counts only at the first start; other objects merge it with the stored data.
+---The object is loaded before `node.on_init`, so a read in the main part raises, even without a
+---disk. What the main part puts into a dict counts only at the first start; other objects merge it
+---with the stored data.
 ---Callbacks of `on_change` also hear of loaded data, so they must not change a kept object. Nor
 ---may Raft's `apply`, since Raft applies its log again after a restart.
 ---@generic T

@@ -37,7 +37,7 @@ end
 
 local READERS = {
   length = function(list) return #list end,
-  index = function(list) return { list[0], list[1], list[2.0], list[99], list["1"], list.x } end,
+  index = function(list) return { list[0], list[1], list[2.0], list[99] } end,
   ipairs = function(list) return collect(ipairs(list)) end,
   pairs = function(list) return collect(pairs(list)) end,
   unpack = function(list) return { table.unpack(list) } end,

@@ -1,4 +1,4 @@
--- A script may keep its own data in the library's objects. So they get no new plain names.
+-- A script may add its own fields to the library's objects. So they get no new plain names.
 
 local testing = require "hearsay.testing"
 
@@ -29,7 +29,7 @@ local OBJECTS = {
   or_set = crdt("or_set", "add", "entries has remove seen"),
   lww_register = crdt("lww_register", "set", "content stamp take"),
   ["a map"] = { names = [[add apply changes discard disk get has increment keys merge node olds
-    on_change put refresh remove renew state store timer touched value]],
+    on_change pending put refresh remove renew state store timer touched value]],
     code = "it = m('crdt.map').new() m('durable').keep('a', it) m('crdt.gossip').start(it) "
       .. "it:on_change(type) function use() it:put('a', 1, { ttl = 9 }) end" },
   ["a map of Raft"] = { names = "add changes clear get parts scan set",

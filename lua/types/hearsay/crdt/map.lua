@@ -136,7 +136,7 @@ function a_map:renew(key, ttl) end
 ---@return string[]
 function a_map:keys(prefix) end
 
----Returns a copy of all entries.
+---Returns a copy of all entries. `pairs(map)` visits such a copy, in the order of `keys`.
 ---@return table<string, any>
 function a_map:value() end
 

@@ -454,7 +454,7 @@ describe("on_change", function()
     local node = require "hearsay"
     local crdt, share = require "hearsay.crdt", require("hearsay.crdt.gossip").start
     local object = %s
-    if not object.values then share(object, { window = 0.1 }) end
+    if %s then share(object, { window = 0.1 }) end
     local calls = json.array()
     object:on_change(function(...)
       local got = table.pack(...)
@@ -474,7 +474,7 @@ describe("on_change", function()
   ]]
 
   local function calls_after(object, wait, change, values)
-    local nodes = testing.start(LISTENER:format(object, wait, change),
+    local nodes = testing.start(LISTENER:format(object, not object:find("gossip"), wait, change),
       { nodes = 2, strict = false })
     for _, value in ipairs(values) do
       assert(nodes:ask("n0", { type = "change", value = value }))

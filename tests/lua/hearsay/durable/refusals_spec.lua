@@ -56,11 +56,6 @@ it("a request that has changed a class of the script is not cut in half by a ful
     assert.same({ 1, true }, lab.ask(nodes, "get"))
   end)
 
-it("a dict is not sent with its private fields", function()
-  local nodes = lab.start([[on("get", function() return dict.new() end)]])
-  assert.matches("cannot encode an object", select(2, nodes:ask("n0", { type = "get" })).text)
-end)
-
 it("a register refuses the stored state of a counter", function()
   local nodes = lab.start([[local it = durable.keep("it", crdt.g_counter.new())
     on("add", function() it:add(4) end)]])
