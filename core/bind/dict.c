@@ -8,6 +8,7 @@
 
 #include "bind/bind.h"
 #include "node/disk/gate.h"
+#include "node/disk/reserve.h"
 #include "node/intake.h"
 #include "wire/json_read.h"
 #include "wire/json_write.h"
@@ -132,6 +133,8 @@ static int store_value(lua_State *L, struct dict *d, struct slice key, struct er
 
 static void remove_key(lua_State *L, struct dict *d, struct slice key)
 {
+  if (d->notes_changes)
+    intake_check_removal(L, RESERVE_REMOVAL_BYTES);
   task_note_effect(node_of(L));
   check_memory(L, dict_remove(d, key));
   state_sweep(L, SWEEP_BYTES);

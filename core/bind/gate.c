@@ -48,22 +48,76 @@ static int committed(lua_State *L)
   return 0;
 }
 
-/* has_room(): whether the disk has more room than its reserve. */
+/* admit_removal(): see intake_check_removal. */
+static int admit_removal(lua_State *L)
+{
+  intake_check_removal(L, RESERVE_REMOVAL_BYTES);
+  return 0;
+}
+
+/* admit_clear(): the same for the removal of all keys of an object. */
+static int admit_clear(lua_State *L)
+{
+  intake_check_removal(L, RESERVE_CLEAR_BYTES);
+  return 0;
+}
+
+/* has_room(): whether the disk has room for the next piece of a compaction. */
 static int has_room(lua_State *L)
 {
-  lua_pushboolean(L, !reserve_is_reached(node_of(L)));
+  lua_pushboolean(L, reserve_has_room(node_of(L), RESERVE_REMOVAL_BYTES));
+  return 1;
+}
+
+static struct node *check_store(lua_State *L)
+{
+  if (node_of(L)->gate.store.log == nullptr)
+    luaL_error(L, "the store is not open");
+  return node_of(L);
+}
+
+static uint64_t check_bytes(lua_State *L, int argument)
+{
+  const lua_Number bytes = luaL_checknumber(L, argument);
+  luaL_argcheck(L, bytes >= 0 && bytes < 1e18, argument, "expected a number of bytes");
+  return (uint64_t)bytes;
+}
+
+/* note_sizes(copy_bytes, waste_bytes): see reserve_note_store. */
+static int note_sizes(lua_State *L)
+{
+  reserve_note_store(check_store(L), check_bytes(L, 1), check_bytes(L, 2));
+  return 0;
+}
+
+/* is_tight(): see reserve_is_near. */
+static int is_tight(lua_State *L)
+{
+  lua_pushboolean(L, reserve_is_near(check_store(L)));
+  return 1;
+}
+
+/* can_compact(live_bytes, waste_bytes): see reserve_can_compact. */
+static int can_compact(lua_State *L)
+{
+  lua_pushboolean(L, reserve_can_compact(check_store(L), check_bytes(L, 1), check_bytes(L, 2)));
   return 1;
 }
 
 int bind_gate(lua_State *L)
 {
   static const luaL_Reg functions[] = {{"add_opaque", add_opaque},
+                                       {"admit_clear", admit_clear},
+                                       {"admit_removal", admit_removal},
                                        {"await_load", bind_await_load},
+                                       {"can_compact", can_compact},
                                        {"change", change},
                                        {"committed", committed},
                                        {"has_room", has_room},
+                                       {"is_tight", is_tight},
                                        {"keep_set", bind_keep_set},
                                        {"news", news},
+                                       {"note_sizes", note_sizes},
                                        {"open", open_store},
                                        {nullptr, nullptr}};
   luaL_newlib(L, functions);

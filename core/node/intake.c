@@ -103,19 +103,38 @@ static void refuse(lua_State *L, struct task *t)
   (void)lua_error(L);
 }
 
-void intake_check_disk(lua_State *L)
+/* Whether the running task is one whose change the disk may refuse. */
+static bool depends_on_disk(const struct node *n)
+{
+  const struct task *t = n->current;
+  return t != nullptr && !t->may_add_data && n->gate.is_used && is_clients_request(n, t);
+}
+
+static void check_disk(lua_State *L, bool fits)
 {
   struct node *n = node_of(L);
-  struct task *t = n->current;
-  if (t == nullptr || t->may_add_data || !n->gate.is_used || !is_clients_request(n, t))
-    return;
-  if (reserve_is_reached(n))
+  if (!fits && n->gate.reserve.waste_bytes > 0)
+    gate_store_news(n); /* the commit starts any compaction that has become possible */
+  if (!fits)
     push_unavailable(L, "the node's disk has no room for changes");
   else if (n->gate.has_failed_sync)
     push_unavailable(L, "the node cannot write to its disk");
   else
     return;
-  refuse(L, t);
+  refuse(L, n->current);
+}
+
+void intake_check_disk(lua_State *L)
+{
+  if (depends_on_disk(node_of(L)))
+    check_disk(L, !reserve_is_reached(node_of(L)));
+}
+
+void intake_check_removal(lua_State *L, uint64_t min_room_bytes)
+{
+  if (depends_on_disk(node_of(L)))
+    check_disk(L, reserve_has_room(node_of(L), min_room_bytes));
+  task_note_effect(node_of(L));
 }
 
 void intake_check(lua_State *L)

@@ -40,7 +40,12 @@ void intake_check(lua_State *L);
 bool intake_is_full(struct node *n);
 
 /* The part of intake_check that concerns the disk (disk/reserve.h). Call it in a node, before a
- * stored change that needs no memory, such as a removal. */
+ * stored change that needs no memory. */
 void intake_check_disk(lua_State *L);
+
+/* Call this in a node, in place of those checks, before the running task removes stored data. A
+ * removal may use the disk's reserve, since it will free more. It is refused only if the disk has
+ * less room than `min_room_bytes`. Raises as intake_check. */
+void intake_check_removal(lua_State *L, uint64_t min_room_bytes);
 
 #endif

@@ -156,10 +156,10 @@ end
 
 --- Removes all keys.
 function Dict:clear()
-  local form = registry.note_change(self)
-  if form then
-    form:note_clear()
+  if registry.shelves[self] then
+    registry.shelves[self]:note_clear()
   end
+  intake.note_effect()
   self[ITEMS]:clear()
   self[CHECKSUM] = self[CHECKSUM] and 0
 end

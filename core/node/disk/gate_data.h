@@ -40,7 +40,9 @@ struct reserve {
   int64_t measured_us;
   int64_t taken_bytes; /* the node's count at that time */
   uint64_t room_bytes;
-  bool is_measured, is_reported;
+  uint64_t copy_bytes, waste_bytes; /* see reserve_note_store */
+  const char *reported;             /* why changes are refused, as the log says; or null */
+  bool is_measured;
 };
 
 /* A zeroed struct is an open gate. */

@@ -113,7 +113,7 @@ function ORSet:remove(element)
     error("or_set.remove: expected an element", 2)
   end
   local was_there = self:has(element)
-  local form = registry.note_change(self)
+  local form = registry.note_removal(self)
   if form then
     form:note_key(text_of(element))
   end

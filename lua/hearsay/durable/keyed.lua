@@ -8,12 +8,17 @@
 
 local gate = require "hearsay.gate"
 local host = require "hearsay.host"
+local json = require "hearsay.json"
 local node = require "hearsay"
 local store = require "hearsay.durable.store"
 
 local PIECE_BYTES = 32 << 10
+local SAMPLE_BYTES = 4 << 10 -- of a piece, from which we estimate the share of its escapes
 local PIECE_OVERHEAD = 64 -- about the bytes that the file takes for a piece, besides its text
-local MIN_WASTE = 256 << 10 -- less waste never causes a compaction
+local MIN_WASTE = 256 << 10 -- less waste causes a compaction only if the disk is short of room
+-- A compaction writes so many bytes for each byte of the changes that come meanwhile. If it were
+-- slower than the script, it might never end.
+local PACE, TIGHT_PACE = 2, 32
 
 --- Returns the next piece, of about the given length, and whether it is the last.
 ---@alias hearsay.durable.keyed.Writer fun(bytes: integer): string, boolean
@@ -37,6 +42,7 @@ local MIN_WASTE = 256 << 10 -- less waste never causes a compaction
 ---@field write hearsay.durable.keyed.Writer
 ---@field first integer the offset of its first piece
 ---@field waste_bytes integer the waste that it will drop
+---@field copied_bytes integer how much it has written
 ---@field due_bytes integer how much it must write before it lets other tasks run
 
 ---@class hearsay.durable.keyed.Form: hearsay.durable.Form
@@ -44,6 +50,9 @@ local MIN_WASTE = 256 << 10 -- less waste never causes a compaction
 ---@field contents hearsay.durable.keyed.Contents
 ---@field live_bytes integer what the stored object would take after a compaction
 ---@field waste_bytes integer what it takes besides
+---@field min_waste_bytes integer MIN_WASTE, or more after a compaction has failed
+---@field text_bytes integer the length of the pieces that it has lately read or written
+---@field escaped_bytes integer their length in the file, where they are strings of JSON
 ---@field compaction? hearsay.durable.keyed.Compaction the one under way
 ---@field is_compacting? boolean whether its task is running
 ---@field must_rewrite? boolean whether the next commit writes all keys, in place of all pieces
@@ -55,6 +64,18 @@ local keyed = {
   START_OVER = "null",
 }
 
+-- Notes how much longer a piece is in the file, and returns the bytes that it counts for.
+---@param self hearsay.durable.keyed.Form
+---@param piece string
+---@return integer
+local function measure(self, piece)
+  local sample = #piece > SAMPLE_BYTES and piece:sub(1, utf8.offset(piece, 0, SAMPLE_BYTES) - 1)
+    or piece
+  self.text_bytes = self.text_bytes + #piece
+  self.escaped_bytes = self.escaped_bytes + #piece * (#json.encode(sample) - 2) // #sample
+  return #piece + PIECE_OVERHEAD
+end
+
 -- Adds one piece to the shelf.
 ---@param self hearsay.durable.keyed.Form
 ---@param write hearsay.durable.keyed.Writer
@@ -64,7 +85,7 @@ local function add_piece(self, write)
   host.next_slice()
   local piece, is_last = write(PIECE_BYTES)
   self.shelf:add(piece)
-  return #piece + PIECE_OVERHEAD, is_last
+  return measure(self, piece), is_last
 end
 
 ---@param self hearsay.durable.keyed.Form
@@ -90,21 +111,29 @@ local function note_stored(self, bytes)
   self.live_bytes, self.shelf.is_changed = live_bytes, false
 end
 
+---@param self hearsay.durable.keyed.Form
+local function begin_compaction(self)
+  self.compaction = { write = self.contents:all(), first = store.file:next_offset(self.shelf.key),
+    waste_bytes = self.waste_bytes, copied_bytes = 0, due_bytes = 0 }
+  self.min_waste_bytes, self.text_bytes, self.escaped_bytes = MIN_WASTE, 1, 1
+end
+
 -- Goes on with the compaction until it ends, or until the disk has no room. In that case a later
 -- commit resumes it.
 ---@param self hearsay.durable.keyed.Form
 local function compact(self)
-  local key, file = self.shelf.key, store.file
-  self.compaction = self.compaction or { write = self.contents:all(), first = file:next_offset(key),
-    waste_bytes = self.waste_bytes, due_bytes = 0 }
-  local run = assert(self.compaction)
-  while self.compaction == run and gate.has_room() do
+  if not self.compaction and self.shelf:can_compact() then
+    begin_compaction(self)
+  end
+  local run = self.compaction
+  while run and self.compaction == run and gate.has_room() do
     local bytes, is_last = add_piece(self, run.write)
+    run.copied_bytes, run.due_bytes = run.copied_bytes + bytes, math.max(run.due_bytes - bytes, 0)
     store.commit()
-    run.due_bytes = math.max(run.due_bytes - bytes, 0)
     if is_last and self.compaction == run then
-      file.logs:retain(key, run.first)
+      store.file.logs:retain(self.shelf.key, run.first)
       self.compaction, self.waste_bytes = nil, math.max(self.waste_bytes - run.waste_bytes, 0)
+      store.note_sizes()
     elseif run.due_bytes == 0 then
       node.sleep(0)
     end
@@ -119,7 +148,8 @@ local function compact_in_task(self)
   if not ok then
     node.log("hearsay: warning cannot compact %s: %s", self.shelf.name, why)
     -- The error may have lost a key of the writer, so the next try starts anew, after more waste.
-    self.compaction, self.waste_bytes = nil, 0
+    self.waste_bytes = self.waste_bytes + (self.compaction and self.compaction.copied_bytes or 0)
+    self.compaction, self.min_waste_bytes = nil, 2 * self.waste_bytes
   end
 end
 
@@ -144,24 +174,42 @@ function Form:rewrite()
   self.must_rewrite = false
 end
 
-function Form:collect()
-  if not (self.shelf.is_changed or self.must_rewrite or self.contents:has_changes()) then
-    return false
-  elseif not self.must_rewrite then
-    local bytes = add_pieces(self, self.contents:changes())
-    note_stored(self, bytes)
-    if self.compaction then -- it must be quicker than the script, or it might never end
-      self.compaction.due_bytes = self.compaction.due_bytes + 2 * bytes
-    end
-  end
-  -- A full disk has no room for a compaction, but an object that has been emptied needs none.
-  if self.must_rewrite or self.live_bytes == 0 and not gate.has_room() then
+function Form:sizes()
+  local scale = self.escaped_bytes / self.text_bytes
+  return scale * self.live_bytes, scale * self.waste_bytes,
+    self.compaction and scale * self.compaction.copied_bytes or 0
+end
+
+---@param self hearsay.durable.keyed.Form
+local function add_changes(self)
+  local bytes, run = add_pieces(self, self.contents:changes()), self.compaction
+  note_stored(self, bytes)
+  -- A full disk may have no room for the list of many removals, but for the few keys that are left.
+  if self.live_bytes < bytes / 2 and gate.is_tight() then
     self:rewrite()
+  elseif run then
+    run.due_bytes = run.due_bytes + bytes * (gate.is_tight() and TIGHT_PACE or PACE)
   end
-  if not self.is_compacting and self.waste_bytes > math.max(self.live_bytes, MIN_WASTE) then
+end
+
+---@param self hearsay.durable.keyed.Form
+---@return boolean
+local function is_compaction_due(self)
+  return self.compaction ~= nil
+    or self.waste_bytes > math.max(self.live_bytes, self.min_waste_bytes) or self.shelf:is_pressed()
+end
+
+function Form:collect()
+  local has_changes = self.must_rewrite or self.shelf.is_changed or self.contents:has_changes()
+  if self.must_rewrite then
+    self:rewrite()
+  elseif has_changes then
+    add_changes(self)
+  end
+  if not self.is_compacting and is_compaction_due(self) then
     self.is_compacting = pcall(node.spawn, compact_in_task, self)
   end
-  return true
+  return has_changes
 end
 
 ---@param source hearsay.durable.Source
@@ -171,7 +219,7 @@ function Form:load(source)
   local has_early_data = contents:live_bytes() > 0
   contents:load(function()
     local piece = source.pieces()
-    bytes = bytes + (piece and #piece + PIECE_OVERHEAD or 0)
+    bytes = bytes + (piece and measure(self, piece) or 0)
     host.next_slice()
     return piece
   end, source.name)
@@ -187,7 +235,8 @@ end
 ---@return hearsay.durable.keyed.Form
 function keyed.new(contents, shelf)
   return setmetatable({ shelf = shelf, contents = contents, kind = contents.kind,
-    needs_order = contents.needs_order, live_bytes = 0, waste_bytes = 0 }, Form)
+    needs_order = contents.needs_order, live_bytes = 0, waste_bytes = 0, text_bytes = 1,
+    escaped_bytes = 1, min_waste_bytes = MIN_WASTE }, Form)
 end
 
 return keyed

@@ -115,6 +115,16 @@ function registry.note_change(object)
   return form.note_key and form
 end
 
+--- Like `note_change`, for a change that only removes data. A full store takes such a change.
+---@param object any
+---@return hearsay.durable.keyed.Form?
+function registry.note_removal(object)
+  if shelves[object] then
+    shelves[object]:admit_removal()
+  end
+  return registry.note_change(object)
+end
+
 local Merging = { __close = function(self) self.shelf.is_merging_stored = false end }
 
 --- Merges a state that is already on a disk, so that no message waits for it. Returns as `merge`.

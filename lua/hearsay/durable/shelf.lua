@@ -3,6 +3,8 @@
 
 local gate = require "hearsay.gate"
 
+local MIN_GAIN = 16 << 10 -- bytes; less waste is not worth a compaction even on a full disk
+
 --- Where an object is loaded from: usually its key in the store.
 ---@class hearsay.durable.Source
 ---@field name string for messages
@@ -24,6 +26,8 @@ local gate = require "hearsay.gate"
 ---   returns whether there were any
 ---@field has_changed? fun(self: any): boolean for an opaque object: since it was last collected
 ---@field rewrite fun(self: any) replaces all pieces by the object's present contents
+---@field sizes? fun(self: any): number, number, number for a form that compacts itself: estimates
+---   the bytes that the file has for its live data, for its waste, and for the copy under way
 ---@field copy_piece? fun(self: any, piece: string, from: hearsay.durable.Source, to: any): string
 ---   for pieces that refer to chunks: copies those into a log, and returns the piece for the copies
 
@@ -73,6 +77,33 @@ function Shelf:note_change()
     gate.change()
   end
   self.is_changed = true
+end
+
+--- Call this before `note_change` if the change only removes data. A full store then takes it.
+function Shelf.admit_removal(_)
+  gate.admit_removal()
+end
+
+--- Call this before all keys of a hearsay.durable.keyed object are removed.
+function Shelf:note_clear()
+  gate.admit_clear()
+  self:note_change()
+  local form = self.form --[[@as hearsay.durable.keyed.Form]]
+  form:note_clear()
+end
+
+--- Whether the disk is so short of room that the object should compact itself for a small gain.
+---@return boolean
+function Shelf:is_pressed()
+  local live_bytes, waste_bytes = self.form:sizes()
+  return waste_bytes > live_bytes / 16 + MIN_GAIN and gate.is_tight()
+end
+
+--- Whether the disk has room for the object's compaction, and for that of the file afterwards.
+---@return boolean
+function Shelf:can_compact()
+  local live_bytes, waste_bytes = self.form:sizes()
+  return gate.can_compact(live_bytes, waste_bytes)
 end
 
 ---@param piece string

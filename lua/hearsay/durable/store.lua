@@ -60,6 +60,20 @@ local function write_queues()
   end
 end
 
+--- Tells the gate how much room the objects need for their compactions: see
+--- core/node/disk/reserve.h. Call it after each change of the file that is not a commit.
+function store.note_sizes()
+  local copy_bytes, waste_bytes = 0, 0
+  for _, shelf in ipairs(registry.all) do
+    if shelf.is_loaded and shelf.form.sizes then
+      local live, waste, copied = shelf.form:sizes()
+      copy_bytes = copy_bytes + math.max(live - copied, 0)
+      waste_bytes = waste_bytes + waste + copied
+    end
+  end
+  gate.note_sizes(copy_bytes, waste_bytes)
+end
+
 --- Writes all changes so far as one commit. Raises if an object has a state that is not JSON. Call
 --- it only in a task that has no changes of its own, or that is about to wait.
 function store.commit()
@@ -72,6 +86,7 @@ function store.commit()
   for _, shelf in ipairs(registry.all) do
     if shelf.queue[1] or shelf.is_replacing then
       write_queues()
+      store.note_sizes()
       break
     end
   end
@@ -152,6 +167,7 @@ function store.load(shelf)
     load_stored(shelf)
   end
   intake.is_loading, shelf.is_merging_stored, shelf.is_loaded = false, false, true
+  store.note_sizes()
   if shelf.form.is_opaque then
     gate.add_opaque()
   end

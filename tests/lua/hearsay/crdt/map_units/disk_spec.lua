@@ -292,7 +292,7 @@ describe("the compaction of a map", function()
 
   it("waits until the disk has room", function()
     local host = start()
-    host.modules["hearsay.gate"].has_room = function() return false end
+    host.modules["hearsay.gate"].can_compact = function() return false end
     for _ = 1, 4 do
       host.map:put("k", LARGE)
       host:run(TURN)

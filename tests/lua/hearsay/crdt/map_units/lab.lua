@@ -38,12 +38,15 @@ local function store_map(host)
   local disk, gate, has_news = host.disk, {}, false
   local store = { file = { logs = disk } }
   function gate.news() has_news = true end
-  function gate.has_room() return true end
+  function gate.can_compact() return true end
+  function gate.is_tight() return false end
+  function gate.admit_removal() end
+  function store.note_sizes() end
   gate.change = gate.news
   host.modules["hearsay.gate"], host.modules["hearsay.durable.store"] = gate, store
   local shelf = environment.require("hearsay.durable.shelf").new("map")
   local form = host.map["hearsay.form"](host.map, shelf)
-  form.chunks_key = "cells"
+  form.chunks_key, shelf.form = "cells", form
 
   function store.file.next_offset(_, key) return (disk:last(key) or -1) + 1 end
   function store.commit()

@@ -7,10 +7,8 @@ local calls, shelves, dict
 
 before_each(function()
   local host = bench.host()
-  local form = { note_clear = function() table.insert(calls, "clear") end }
   calls, shelves = {}, {}
-  host.modules["hearsay.durable.registry"] = { shelves = shelves,
-    note_change = function(object) return shelves[object] and form end }
+  host.modules["hearsay.durable.registry"] = { shelves = shelves }
   host.modules["hearsay.durable.dict"] = function(...) return { ... } end
   dict = host:require("hearsay.dict")
 end)
@@ -37,7 +35,7 @@ describe("a dict", function()
     local given = map["hearsay.form"](map, "shelf")
     assert.same({ 1, "shelf" }, { given[1]:get("a"), given[2] })
     map:clear()
-    shelves[map] = true
+    shelves[map] = { note_clear = function() table.insert(calls, "clear") end }
     map:clear()
     assert.same({ "clear" }, calls)
   end)
