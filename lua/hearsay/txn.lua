@@ -25,6 +25,8 @@ local json = require "hearsay.json"
 
 local txn = {}
 
+local is_array, math_type, null, type = json.is_array, math.type, json.null, type
+
 local FORMS = {
   r = '["r", key, null]', w = '["w", key, value]', append = '["append", key, element]',
 }
@@ -33,33 +35,59 @@ local function refuse(name, format, ...)
   error(errors.new(name, "txn: " .. format:format(...)), 0)
 end
 
+-- Returns a table whose keys are the allowed kinds of operations.
+local function allowed(kinds)
+  if kinds == nil then
+    return FORMS
+  end
+  expect.that("txn.check", expect.is_list(kinds), "a list of kinds", kinds)
+  local is_allowed = {}
+  for i = 1, #kinds do
+    local kind = kinds[i]
+    if not FORMS[kind] then
+      expect.that("txn.check", false, 'the kind "r", "w" or "append"', kind)
+    end
+    is_allowed[kind] = true
+  end
+  return is_allowed
+end
+
+-- Describes the allowed operations, for an error.
+local function forms(kinds)
+  local texts = {}
+  for i, kind in ipairs(kinds or { "r", "w", "append" }) do
+    texts[i] = FORMS[kind]
+  end
+  return table.concat(texts, " or ")
+end
+
 --- Checks the form of a transaction that runs later.
 -- @tparam {operation,...} operations as in a request
 -- @tparam[opt] {string,...} kinds the operations that are allowed; default: all three
 -- @raise error malformed_request
 function txn.check(operations, kinds)
-  expect.that("txn.check", kinds == nil or expect.is_list(kinds), "a list of kinds", kinds)
-  local forms, is_allowed = {}, {}
-  for i, kind in ipairs(kinds or { "r", "w", "append" }) do
-    expect.that("txn.check", FORMS[kind], 'the kind "r", "w" or "append"', kind)
-    forms[i], is_allowed[kind] = FORMS[kind], true
+  local is_allowed, has_write = allowed(kinds), false
+  if not is_array(operations) then
+    refuse("malformed_request", "expected a list of %s, got %s", forms(kinds), brief(operations))
   end
-  local expected = table.concat(forms, " or ")
-  if not json.is_array(operations) then
-    refuse("malformed_request", "expected a list of %s, got %s", expected, brief(operations))
-  end
-  for i, op in ipairs(operations) do
-    local is_form = json.is_array(op) and #op == 3 and is_allowed[op[1]]
-    if not is_form or (op[1] == "r" and op[3] ~= json.null) then
-      refuse("malformed_request", "operation %d: expected %s, got %s", i, expected, brief(op))
-    elseif math.type(op[2]) ~= "integer" and type(op[2]) ~= "string" then
+  for i = 1, #operations do
+    local op = operations[i]
+    local kind = is_array(op) and #op == 3 and op[1]
+    if not is_allowed[kind] or (kind == "r" and op[3] ~= null) then
+      refuse("malformed_request", "operation %d: expected %s, got %s", i, forms(kinds), brief(op))
+    elseif math_type(op[2]) ~= "integer" and type(op[2]) ~= "string" then
       refuse("malformed_request", "operation %d: expected a key that is an integer or a string, "
         .. "got %s", i, brief(op[2]))
     end
-    if op[1] ~= "r" then
-      intake.check_depth(op[3])
-      intake.check_memory()
+    if kind ~= "r" then
+      has_write = true
+      if type(op[3]) == "table" then
+        intake.check_depth(op[3])
+      end
     end
+  end
+  if has_write then
+    intake.check_memory()
   end
 end
 
@@ -84,29 +112,32 @@ end
 -- @raise error malformed_request for an operation of another form; precondition_failed for an
 --   append to a value that is not a list
 function txn.run(operations, get, kinds)
-  expect.that("txn.run", get == nil or type(get) == "function" or getmetatable(get)
-    and getmetatable(get).__call, "a function from a key to its value", get)
+  if type(get) ~= "function" then
+    expect.that("txn.run", get == nil or getmetatable(get) and getmetatable(get).__call,
+      "a function from a key to its value", get)
+  end
   txn.check(operations, kinds)
   local done, writes, own = json.array(), {}, {} -- own: key to its entry in `writes`
-  local function read(key)
-    if own[key] then
-      return own[key][2]
+  for i = 1, #operations do
+    local op = operations[i]
+    local kind, key, value = op[1], op[2], op[3]
+    local write, old = own[key], nil
+    if write then
+      old = write[2]
+    elseif kind ~= "w" then
+      old = get(key)
     end
-    return get(key)
-  end
-  for i, op in ipairs(operations) do
-    local kind, key, value = table.unpack(op)
     if kind == "r" then
-      value = read(key)
-      done[i] = json.array({ kind, key, value == nil and json.null or value })
+      done[i] = json.array({ kind, key, old == nil and null or old })
     else
       done[i] = op
-      value = kind == "append" and append(read(key), value, i, key) or value
-      if not own[key] then
-        own[key] = { key }
-        writes[#writes + 1] = own[key]
+      value = kind == "append" and append(old, value, i, key) or value
+      if write then
+        write[2] = value
+      else
+        write = { key, value }
+        own[key], writes[#writes + 1] = write, write
       end
-      own[key][2] = value
     end
   end
   return done, writes
