@@ -197,6 +197,19 @@ static int is_utf8(lua_State *L)
   return 1;
 }
 
+/* upvalue(fn, index): the name and the value of a function's upvalue, or nothing. The sandbox has
+ * no debug.getupvalue. */
+static int upvalue(lua_State *L)
+{
+  luaL_checktype(L, 1, LUA_TFUNCTION);
+  const char *name = lua_getupvalue(L, 1, (int)luaL_checkinteger(L, 2));
+  if (name == nullptr)
+    return 0;
+  lua_pushstring(L, name);
+  lua_insert(L, -2);
+  return 2;
+}
+
 /* shortages(): how often the node has lacked memory, a coroutine, a timer or instructions. */
 static int shortages(lua_State *L)
 {
@@ -306,6 +319,7 @@ int bind_host(lua_State *L)
                                        {"set_id", set_id},
                                        {"shortages", shortages},
                                        {"spawn_next", spawn_next},
+                                       {"upvalue", upvalue},
                                        {"will_retry", will_retry},
                                        {nullptr, nullptr}};
   luaL_newlib(L, functions);

@@ -12,12 +12,25 @@ function misuse.place_of(fn)
   return at and at.linedefined > 0 and at.short_src .. ":" .. at.linedefined or nil
 end
 
+---@param source string
+---@return boolean
+local function is_users_source(source)
+  return not source:find("lua/hearsay/") or source:find("_spec%.lua$") ~= nil
+end
+
 -- Whether a stack frame runs a line of the user's code.
 ---@param at debuginfo
 ---@return boolean
 local function is_users(at)
-  return at.currentline > 0
-    and (not at.source:find("lua/hearsay/") or at.source:find("_spec%.lua$") ~= nil)
+  return at.currentline > 0 and is_users_source(at.source)
+end
+
+--- Whether a value is a function that the user's code defines.
+---@param fn any
+---@return boolean
+function misuse.is_users_function(fn)
+  local at = type(fn) == "function" and getinfo(fn, "S")
+  return at and at.what ~= "C" and is_users_source(at.source) or false
 end
 
 --- Whether the function at this level of the caller's stack is the user's.

@@ -12,6 +12,10 @@ local watch = {}
 watch.is_possible = node.is_checked
   and not getmetatable(setmetatable({}, { __hearsay_watch = true }))
 
+--- Another hint may put its check here. The nodes that watch messages call it before each.
+---@type function?
+watch.before_message = nil
+
 local watchers = {} ---@type table<string, table> metatables, by what their tables are
 local watched ---@type table<string, integer>? counts by type; nil if it watches no messages
 local watched_types = 0
@@ -59,6 +63,8 @@ end
 function watch.message(body, msg)
   if not watched then
     return
+  elseif watch.before_message then
+    pcall(watch.before_message)
   end
   local count = watched[body.type] or watched_types < WATCHED_TYPES and 0
   if count and count < WATCHED_MESSAGES then
