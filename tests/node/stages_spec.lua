@@ -33,17 +33,19 @@ describe("a real node", function()
 
   it("refuses the requests that would take the memory that its start needs", function()
     local script, lines = sh:write("large.lua", [[
-      local node, state = require "hearsay", nil
+      local node, state, has_all_requests = require "hearsay", nil, false
       node.on_init(function()
-        node.sleep(2)
+        repeat node.sleep(0.01) until has_all_requests
         state = ("x"):rep(1000000)
       end)
+      node.on("go", function() has_all_requests = true end)
       node.on("read", function() return { type = "read_ok", bytes = #state } end)]]), {}
     for i = 1, 1500 do
       lines[i] = talk.message({ type = "read", msg_id = i + 1, text = i .. ("x"):rep(10000) })
     end
-    local served = 0
-    for _, reply in ipairs(talk.to("--max-memory 4000000 " .. script, lines).replies) do
+    table.insert(lines, talk.message({ type = "go" }, "n2"))
+    local served, said = 0, talk.to("--max-memory 4000000 " .. script, lines, { "n1", "n2" })
+    for _, reply in ipairs(said.replies) do
       assert(reply.body.bytes or reply.body.code == 11, reply.body.text)
       served = served + (reply.body.bytes and 1 or 0)
     end
