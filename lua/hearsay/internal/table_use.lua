@@ -117,7 +117,11 @@ function table_use.restrict(class, optional)
   if class.__hearsay_data == nil then
     class.__hearsay_data = true
   end
-  setmetatable(class, { __index = function(_, key) refusals.__index(name, key) end })
+  setmetatable(class, { __index = function(_, key)
+    if type(key) ~= "string" or not key:find("^__") then -- busted looks for `__eq` in a class
+      refusals.__index(name, key)
+    end
+  end })
 end
 
 return table_use

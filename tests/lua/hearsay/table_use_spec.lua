@@ -164,3 +164,7 @@ describe("the rule for objects", function()
     assert.equal(4, lab.ask(nodes, "add"))
   end)
 end)
+
+it("lets busted look for a metamethod that a class lacks", function()
+  assert.is_nil(getmetatable(require("hearsay.crdt.g_counter").new()).__eq)
+end)
