@@ -30,7 +30,7 @@ local by_object = {} ---@type table<any, hearsay.durable.replaced.Kept?>
 local function find_fields(fields, prefix)
   local count = 0
   for key, value in next, fields do
-    if by_object[value] and type(key) == "string" then
+    if by_object[value] and (type(key) == "string" or type(key) == "number") then
       table.insert(by_object[value].variables,
         { name = prefix .. key, read = function() return rawget(fields, key) end })
     end

@@ -31,4 +31,6 @@ it("says nothing while the script still has the object", function()
     "all:add(1) shown = seen.new()", true))
   assert.not_matches("warning",
     log_of(('local a, b = %s, durable.keep("b", seen.new())'):format(KEEP), "a, b = b, a", true))
+  assert.not_matches("warning", log_of(("local all = { %s } local shown = all[1]"):format(KEEP),
+    "all[1]:add(1) shown = seen.new()", true))
 end)
