@@ -307,7 +307,7 @@ static void append_wait(const struct timer_list *list, const char *kind, const c
   lua_setfield(list->L, -2, "kind");
   lua_pushstring(list->L, file);
   lua_setfield(list->L, -2, "file");
-  set_integer(list->L, "line", line > 0 ? (uint64_t)line : 0);
+  set_integer(list->L, "line", line > 0 ? line : 0);
   if (due_us != 0)
     set_count(list->L, "left_us", due_us > list->now_us ? (uint64_t)(due_us - list->now_us) : 0);
   lua_pushvalue(list->L, -1);
