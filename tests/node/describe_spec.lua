@@ -20,8 +20,8 @@ describe("at SIGUSR1 a node", function()
     node.on("open", function() opened:notify() end)
     node.on("ping", function() return { type = "pong" } end)
     local function spin()
-      print("spinning")
-      repeat for _ = 1, 10000 do end until os.rename(stop, stop .. ".seen")
+      local say, seen = print, stop .. ".seen" -- the signal may come before `print` has returned
+      repeat say("spinning") say = type for _ = 1, 10000 do end until os.rename(stop, seen)
     end
     local ways = {
       plain = spin,
