@@ -13,8 +13,8 @@
 #include "wire/json_read.h"
 #include "wire/json_write.h"
 
-#define ITEMS_TYPE "hearsay.dict.items"
-#define READER_TYPE "hearsay.dict.reader"
+#define ITEMS_TYPE "hearsay.dict_core.items"
+#define READER_TYPE "hearsay.dict_core.reader"
 
 enum { KEPT_BUFFER_BYTES = 64 << 10, SWEEP_BYTES = 4 << 10 };
 
