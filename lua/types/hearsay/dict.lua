@@ -49,11 +49,16 @@ function a_dict:set(key, value) end
 ---the order of their bytes, so "10" is before "9". It visits the dict as it is now, so the loop
 ---may wait, and may change the dict. It costs O(log n) to begin.
 ---
----    local names = {}
----    for name in users:scan("admin:", msg.body.after) do -- one page of a long list
----      table.insert(names, name)
----      if #names == 100 then break end
----    end
+---    local users = dict.new()
+---
+---    node.on("admins", function(msg) -- one page of a long list
+---      local names = json.array()
+---      for name in users:scan("admin:", msg.body.after) do
+---        table.insert(names, name)
+---        if #names == 100 then break end
+---      end
+---      return { type = "admins_ok", names = names }
+---    end)
 ---@param prefix? string by default it visits all keys
 ---@param after? string visits only the keys after this one, which need not exist
 ---@return fun(): string?, any

@@ -20,6 +20,9 @@ end
 
 return {
   ["hybrid.new"] = { request = { stamp = { 1, 0, "n1" } } },
+  ["users:scan("] = {
+    after = 'for _, name in ipairs({ "admin:a", "admin:b", "guest" }) do users:set(name, 1) end',
+    request = { type = "admins", after = "admin:a" }, reply = { names = { "admin:b" } } },
   ["lamport.new"] = { request = { stamp = { 7, "n1" } } },
   ["version_vector.new"] = { request = { version = { n1 = 1 } } },
   ['durable.keep("likes"'] = {
