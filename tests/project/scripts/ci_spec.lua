@@ -227,10 +227,11 @@ describe(".ci/run", function()
   end)
 
   it("points out a step that took twice its usual CPU time, and passes", function()
-    use("a both specs 1 10 make a\nb both specs 1 11 make b")
+    use("a both specs 1 10 make a\nb both specs 1 11 make b\nc both specs 1 - make c")
     run(".ci/run full; sed -i 's/ [0-9]*$/ 20/' build/memory/hearsay/steps/*")
     local ran = run(".ci/run full")
     assert.matches("\nok   a [^\n]*: doubled, usually 10 s\nok   b [^\n:]*\n", ran.out)
+    assert.matches("\nok   c [^\n]* has no usual time\n", ran.out)
     assert.equal(0, ran.status)
   end)
 
