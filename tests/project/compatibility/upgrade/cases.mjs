@@ -1,6 +1,6 @@
 // The scripts that are upgraded. A case has a title, a workload, a command line, and these flags:
 //
-//     isQuick        it is in the landing check
+//     isQuick        it runs with QUICK=1 too
 //     isDurable      a node stops under load. Otherwise its writes spread first, as in a drain
 //     goesQuiet      without writes the nodes send nothing, so confirmations were understood
 //     needsHosts     it runs only over NATS

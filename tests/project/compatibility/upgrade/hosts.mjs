@@ -20,8 +20,7 @@ export class Hosts extends Cluster {
   }
 
   async start(id, { tree, words }) {
-    const options = ["--nats", this.url, "--drain", "1"];
-    if (tree === process.cwd()) options.push("--allow-unsynced"); // today's, on a plain server
+    const options = ["--nats", this.url, "--drain", "1", "--allow-unsynced"]; // a plain server
     if (!this.named.has(id)) options.push("--id", id);
     this.named.add(id);
     const node = [`${tree}/node`, "--data", "{data}", ...words];

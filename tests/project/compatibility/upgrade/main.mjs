@@ -2,7 +2,7 @@
 //
 //     node tests/project/compatibility/upgrade/main.mjs OLD_TREE [PATTERN]
 //
-// PATTERN selects runs by their titles. QUICK=1 takes those of the landing check. PATIENCE is the
+// PATTERN selects runs by their titles. QUICK=1 takes only a few. PATIENCE is the
 // seconds after which a step has failed.
 //
 // On pipes, an old node restarts between the upgrades, so each release must catch up from the
