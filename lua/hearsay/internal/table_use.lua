@@ -70,8 +70,9 @@ table_use.refusals = {
   __index = function(name, key)
     if is_scripts_use() then
       local words = ADVICE[name]
-      raise("%s has no field %s. Read it with %s", words.noun, require("hearsay.brief")(key),
-        words.all == words.read and words.read or words.read .. " or " .. words.all)
+      raise("%s has no field or method %s. Read it with %s, and change it with %s", words.noun,
+        require("hearsay.brief")(key),
+        words.all == words.read and words.read or words.read .. " or " .. words.all, words.write)
     end
   end,
   __newindex = function(name)
