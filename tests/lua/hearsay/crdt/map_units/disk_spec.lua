@@ -327,3 +327,85 @@ describe("the compaction of a map", function()
     assert.same({ 1, { k = 3 } }, { count(host), restart(host).map:value() })
   end)
 end)
+
+describe("a map on a disk that is short of room", function()
+  -- Returns a host whose map has one compacted record, with a large value, and the host's gate.
+  local function compacted()
+    local host = start()
+    host.map:put("large", LARGE)
+    host:run(TURN)
+    assert.equal(1, count(host))
+    return host, host.modules["hearsay.gate"]
+  end
+
+  it("asks for the room of a removal only if the change adds nothing", function()
+    local host, gate = compacted()
+    local removals = 0
+    function gate.admit_removal() removals = removals + 1 end
+    host.map:put("large", 1)
+    assert.equal(0, removals)
+    host.map:remove("large")
+    assert.equal(1, removals)
+  end)
+
+  it("counts what a compaction has written as live, and what replaces it as waste", function()
+    local host = compacted()
+    local disk = host.map.disk
+    local first_bytes = disk.first_bytes
+    assert.same({ first_bytes, 0, 0 }, { disk:sizes() })
+    host.map:put("large", LARGE:upper())
+    disk:collect()
+    assert.same({ first_bytes, disk.later_bytes, 0 }, { disk:sizes() })
+  end)
+
+  it("bounds its estimate of the live data by its entries and by its file", function()
+    local disk = compacted().map.disk
+    local function live_bytes(misestimate, first_bytes)
+      disk.misestimate, disk.first_bytes = misestimate, first_bytes
+      return (disk:sizes())
+    end
+    local estimate = live_bytes(0, 1 << 20)
+    assert.same({ estimate, 2 * estimate, 100 },
+      { live_bytes(-50, 1 << 20), live_bytes(1 << 19, 1 << 20), live_bytes(0, 100) })
+  end)
+
+  it("tells the store how far its copy has come, and when the old records have gone", function()
+    local host, noted = start(), {}
+    host.modules["hearsay.durable.store"].note_sizes = function()
+      table.insert(noted, select(3, host.map.disk:sizes()) > #LARGE)
+    end
+    host.map:put("large", LARGE)
+    host:run(TURN)
+    assert.same({ true, false }, noted)
+  end)
+
+  it("compacts for a small gain, also without a further change", function()
+    local host, gate = compacted()
+    lab.fill(host.map, 4, LARGE)
+    host:run(TURN)
+    for _ = 1, 2 do
+      host.map:put("large", LARGE:upper())
+      host:run(TURN)
+    end
+    assert.equal(3, count(host))
+    function gate.is_tight() return true end
+    host.map.disk:collect()
+    host:run(TURN)
+    assert.equal(1, count(host))
+  end)
+
+  it("stops waiting between its chunks only if changes also outrun it", function()
+    local function waits(is_tight, appended_bytes)
+      local host, total = start(), 0
+      host.modules["hearsay.gate"].is_tight = function() return is_tight end
+      function host.node.sleep()
+        total = total + 1
+        host.map.disk.later_bytes = host.map.disk.later_bytes + appended_bytes
+      end
+      lab.fill(host.map, 8, LARGE)
+      host:run(TURN)
+      return total
+    end
+    assert.same({ 2, 2, 1 }, { waits(false, 50000), waits(true, 100), waits(true, 50000) })
+  end)
+end)

@@ -62,6 +62,23 @@ describe("a Raft replica in the simulator", function()
     assert.is_true(table.remove(host.replicas).has_loaded)
   end)
 
+  it("shows the first 400 bytes of a state in parts, and marks what it leaves out", function()
+    local function shown(first_bytes)
+      local state = { clear = function() end, add = function() end }
+      function state.parts()
+        local parts = { ("x"):rep(first_bytes - #'""'), 1 }
+        return function() return table.remove(parts, 1) end
+      end
+      local host = replica({}, function(own, options)
+        first(own)
+        options.state, options.save, options.load = state, nil, nil
+      end)
+      commit(host, 1)
+      return stated(host, "^the state")[1].text:sub(-2)
+    end
+    assert.same({ "\n1", ".." }, { shown(398), shown(400) })
+  end)
+
   it("states the checksum of a map, and what was scheduled", function()
     local host, server
     host, server = replica({ apply = function() server:schedule("a", 9, 1) end }, bench.MAP.before)
