@@ -210,6 +210,13 @@ static int upvalue(lua_State *L)
   return 2;
 }
 
+/* encodings(): how many values the node has encoded, to store them, to send them, or as text. */
+static int encodings(lua_State *L)
+{
+  lua_pushinteger(L, (lua_Integer)state_data(L)->encodings);
+  return 1;
+}
+
 /* shortages(): how often the node has lacked memory, a coroutine, a timer or instructions. */
 static int shortages(lua_State *L)
 {
@@ -295,6 +302,7 @@ int bind_host(lua_State *L)
                                        {"contents", contents},
                                        {"copy_shared", copy_shared},
                                        {"envelope_id", envelope_id},
+                                       {"encodings", encodings},
                                        {"every_from", every_from},
                                        {"find_region", find_region},
                                        {"find_shared", find_shared},

@@ -50,6 +50,7 @@ struct state_data {
   size_t collected_bytes; /* the part of charged_bytes that has paced the collector */
   size_t charged_bytes;   /* memory of sets, dicts and logs */
   size_t most_text_bytes; /* the longest encoding of a value */
+  size_t encodings;       /* how many values it has encoded, for a hint of the simulator */
   char memory_error[96];  /* the error text for the memory limit */
   struct state_dicts dicts;
   struct state_mark array_mark, raw_mark; /* see value.h */

@@ -15,7 +15,7 @@
 
 struct encoder {
   lua_State *L;
-  const struct state_data *data;
+  struct state_data *data;
   struct bytes *out;
   struct error *e;
   int flags;
@@ -412,6 +412,7 @@ ALWAYS_INLINE int run(struct encoder *c, int index)
   const size_t before = c->out->length;
   int top = lua_gettop(c->L), is_body = c->reserved != nullptr;
   index = index > 0 ? index : lua_absindex(c->L, index);
+  c->data->encodings++;
   if ((is_body ? encode_object(c, index) : encode(c, index)) >= 0 && check_length(c) == 0) {
     if (c->has_type || !is_body)
       return 0;

@@ -105,6 +105,7 @@ local json = require "hearsay.json"
 local malformed = require "hearsay.malformed"
 local map_delta = require "hearsay.crdt.map.delta"
 local map_store = require "hearsay.crdt.map.store"
+local misuse = require "hearsay.internal.misuse"
 local names = require "hearsay.crdt.names"
 local slots = require "hearsay.crdt.map.slots"
 local sorted = require "hearsay.sorted"
@@ -166,10 +167,10 @@ end
 ---@param key any
 local function begin(self, method, key)
   if getmetatable(self) ~= Map then
-    error(("map.%s: expected its map, so call it with a colon"):format(method), 3)
+    misuse.raise(("map.%s: expected its map, so call it with a colon"):format(method))
   elseif type(key) ~= "string" or not utf8.len(key) then
-    error(("map.%s: expected a key, a string of UTF-8, got %s"):format(method,
-      type(key) == "string" and "other bytes" or type(key)), 3)
+    misuse.raise(("map.%s: expected a key, a string of UTF-8, got %s"):format(method,
+      type(key) == "string" and "other bytes" or type(key)))
   end
   refresh(self)
 end

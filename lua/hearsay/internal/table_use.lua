@@ -118,6 +118,10 @@ function table_use.restrict(class, optional)
   if class.__hearsay_data == nil then
     class.__hearsay_data = true
   end
+  local watch = package.loaded["hearsay.internal.watch"] -- only a node has loaded it
+  if watch and watch.is_possible then
+    require("hearsay.internal.lost_changes")(class, ADVICE[name].write)
+  end
   setmetatable(class, { __index = function(_, key)
     if type(key) ~= "string" or not key:find("^__") then -- busted looks for `__eq` in a class
       refusals.__index(name, key)

@@ -16,6 +16,10 @@ watch.is_possible = node.is_checked
 ---@type function?
 watch.before_message = nil
 
+--- Another hint may put a function here, which then calls the handlers of the watched messages.
+---@type (fun(handler: function, msg: table): table?, any)?
+watch.run_handler = nil
+
 local watchers = {} ---@type table<string, table> metatables, by what their tables are
 local watched ---@type table<string, integer>? counts by type; nil if it watches no messages
 local watched_types = 0
@@ -60,9 +64,10 @@ end
 --- rest stay fast.
 ---@param body table
 ---@param msg? table the envelope around the body
+---@return boolean is_watched
 function watch.message(body, msg)
   if not watched then
-    return
+    return false
   elseif watch.before_message then
     pcall(watch.before_message)
   end
@@ -73,7 +78,9 @@ function watch.message(body, msg)
     if msg then
       watch.fields(msg, "envelope")
     end
+    return true
   end
+  return false
 end
 
 return watch
