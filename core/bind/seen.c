@@ -40,6 +40,8 @@ static struct set *check(lua_State *L)
   return s;
 }
 
+static const char early_read[] = "this object is loaded at init, so read it in node.on_init";
+
 /* Only the main part reads too early. A function in C, such as that of `ipairs`, acts for its
  * caller. */
 static void refuse_early_read(lua_State *L, struct set *s)
@@ -48,8 +50,7 @@ static void refuse_early_read(lua_State *L, struct set *s)
   const lua_Debug caller = frames_line(L);
   if (!s->awaits_load || caller.currentline < 0 || !frames_is_scripts(&caller))
     return;
-  lua_pushfstring(L, "%s:%d: this object is loaded at init, so read it in node.on_init",
-                  caller.short_src, caller.currentline);
+  lua_pushfstring(L, "%s:%d: %s", caller.short_src, caller.currentline, early_read);
   (void)lua_error(L);
 }
 
@@ -69,10 +70,11 @@ struct seen *bind_check_seen(lua_State *L, int argument)
   return s->seen;
 }
 
-static struct slice items(const struct value_splice *self)
+static const char *items(const struct value_splice *self, lua_State *L, struct slice *text)
 {
   const struct set *s = (const struct set *)self;
-  return s->seen == nullptr ? SLICE("") : seen_since(s->seen, 0);
+  *text = s->seen == nullptr ? SLICE("") : seen_since(s->seen, 0);
+  return s->awaits_load && node_of(L)->id.length == 0 ? early_read : nullptr;
 }
 
 /* Pushes and returns the canonical text of a value. Raises if it cannot be encoded. */

@@ -23,9 +23,9 @@
 #include <lua.h>
 
 /* First member of a userdata whose metatable has the field VALUE_SPLICE_FIELD. It is encoded as an
- * array. `items` returns the text between the brackets. */
+ * array. `items` finds the text between the brackets, and returns NULL; or returns why it cannot. */
 struct value_splice {
-  struct slice (*items)(const struct value_splice *self);
+  const char *(*items)(const struct value_splice *self, lua_State *L, struct slice *text);
 };
 #define VALUE_SPLICE_FIELD "__splice"
 

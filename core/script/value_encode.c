@@ -356,7 +356,11 @@ static int encode_userdata(struct encoder *c, int index)
     return error_set(c->e, ": cannot encode this userdata");
   lua_pop(c->L, 2);
   const struct value_splice *splice = lua_touserdata(c->L, index);
-  return appended(c, append_items(c->out, splice->items(splice)), nullptr);
+  struct slice items;
+  const char *why = splice->items(splice, c->L, &items);
+  if (why != nullptr)
+    return error_set(c->e, ": %s", why);
+  return appended(c, append_items(c->out, items), nullptr);
 }
 
 /* Encodes any value but a string or an integer. */

@@ -23,10 +23,12 @@ static int make_raw(lua_State *L)
   return 1;
 }
 
-static struct slice seven(const struct value_splice *self)
+static const char *seven(const struct value_splice *self, lua_State *L, struct slice *text)
 {
   (void)self;
-  return SLICE("7");
+  (void)L;
+  *text = SLICE("7");
+  return nullptr;
 }
 
 static int make_splice(lua_State *L)

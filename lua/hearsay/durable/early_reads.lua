@@ -20,7 +20,7 @@ local function guard(class, name)
   local function guarded(self, ...)
     if is_unloaded[self] then
       local misuse = require "hearsay.internal.misuse"
-      if OPERATORS[name] or misuse.is_users_call(2) then
+      if OPERATORS[name] or misuse.acts_for_user(2) then
         misuse.raise(("%s: this object is loaded at init, so read it in node.on_init")
           :format(OPERATORS[name] or name))
       end
@@ -50,6 +50,11 @@ return function(object)
   end
   local class = getmetatable(object)
   is_unloaded[object] = true
+  for _, field in next, object do -- such as the public `elements` of a g_set
+    if type(field) == "userdata" and getmetatable(field) and registry.form_method(field) then
+      gate.await_load(field)
+    end
+  end
   if not is_guarded[class] then
     is_guarded[class] = true
     for _, name in ipairs({ "__len", "__pairs", table.unpack(READS) }) do

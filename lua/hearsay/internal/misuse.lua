@@ -41,6 +41,18 @@ function misuse.is_users_call(level)
   return at ~= nil and is_users(at)
 end
 
+--- Like `is_users_call`, but a function in C, such as `pcall`, acts for its caller.
+---@param level integer
+---@return boolean
+function misuse.acts_for_user(level)
+  local at = getinfo(level + 1, "Sl")
+  while at and at.what == "C" do
+    level = level + 1
+    at = getinfo(level + 1, "Sl")
+  end
+  return at ~= nil and is_users(at)
+end
+
 --- Returns the innermost line of the user's code at which a coroutine waits, as in "mine.lua:8".
 ---@param task thread
 ---@return string? # nil if only the library is on its stack
