@@ -2,7 +2,8 @@
 --- store still has the old object, so the new one is not stored, and a restart brings the old back.
 ---
 --- At init this module finds the variables that hold kept objects: the globals, the locals that the
---- handlers use, and the fields of small tables in those. It looks at them before each message.
+--- handlers use, and the fields of small tables in those, also of nested ones. It looks at them
+--- before each message.
 
 local dispatch = require "hearsay.dispatch"
 local host = require "hearsay.host"
@@ -12,6 +13,7 @@ local startup = require "hearsay.internal.startup"
 local watch = require "hearsay.internal.watch"
 
 local MAX_FIELDS = 100 -- a table with more holds data, and not the script's objects
+local MAX_TABLES = 200 -- that are searched below one variable
 
 ---@class hearsay.durable.replaced.Variable
 ---@field name string
@@ -25,18 +27,44 @@ local MAX_FIELDS = 100 -- a table with more holds data, and not the script's obj
 local all = {} ---@type hearsay.durable.replaced.Kept[]
 local by_object = {} ---@type table<any, hearsay.durable.replaced.Kept?>
 
----@param fields table
----@param prefix string the name of the table and a dot, or "" for the globals
-local function find_fields(fields, prefix)
-  local count = 0
-  for key, value in next, fields do
-    if by_object[value] and (type(key) == "string" or type(key) == "number") then
-      table.insert(by_object[value].variables,
-        { name = prefix .. key, read = function() return rawget(fields, key) end })
+-- Reads the field through the whole path, since a script may replace any table on it.
+---@param parent hearsay.durable.replaced.Variable
+---@param key string|number
+---@return hearsay.durable.replaced.Variable
+local function field_of(parent, key)
+  local function read()
+    local fields = parent.read()
+    return type(fields) == "table" and rawget(fields, key) or nil
+  end
+  return { name = parent.name == "_ENV" and tostring(key) or parent.name .. "." .. key, read = read }
+end
+
+-- Searches a variable, and then the tables in it, the nearest first. It leaves out modules and
+-- objects, which hold the library's data.
+---@param root hearsay.durable.replaced.Variable
+---@param is_visited table<any, true?>
+local function search(root, is_visited)
+  local queue = {}
+  local function take(variable, value)
+    if by_object[value] then
+      table.insert(by_object[value].variables, variable)
+    elseif not is_visited[value] and #queue < MAX_TABLES then
+      is_visited[value] = true
+      table.insert(queue, variable)
     end
-    count = count + 1
-    if count == MAX_FIELDS then
-      return
+  end
+  take(root, root.read())
+  for _, parent in ipairs(queue) do
+    local count = 0
+    for key, value in next, parent.read() do
+      local is_named = type(key) == "string" or type(key) == "number"
+      if is_named and (by_object[value] or type(value) == "table" and not getmetatable(value)) then
+        take(field_of(parent, key), value)
+      end
+      count = count + 1
+      if count == MAX_FIELDS then
+        break
+      end
     end
   end
 end
@@ -48,12 +76,9 @@ local function find_upvalues(fn, is_visited)
     local name, value = host.upvalue(fn, index)
     if not name then
       return
-    elseif by_object[value] then
-      table.insert(by_object[value].variables,
-        { name = name, read = function() return (select(2, host.upvalue(fn, index))) end })
-    elseif type(value) == "table" and not is_visited[value] then
-      is_visited[value] = true
-      find_fields(value, name == "_ENV" and "" or name .. ".")
+    elseif by_object[value] or type(value) == "table" then
+      search({ name = name, read = function() return (select(2, host.upvalue(fn, index))) end },
+        is_visited)
     elseif misuse.is_users_function(value) and not is_visited[value] then
       is_visited[value] = true
       find_upvalues(value, is_visited)
@@ -92,6 +117,9 @@ end
 
 local function find_variables()
   local is_visited = {}
+  for name, module in pairs(package.loaded) do
+    is_visited[module] = name:find("^hearsay") and true or name == "package" or nil
+  end
   for _, name in ipairs(dispatch.types) do
     if misuse.is_users_function(dispatch.written[name]) then
       find_upvalues(dispatch.written[name], is_visited)

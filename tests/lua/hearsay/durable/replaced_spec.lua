@@ -16,6 +16,7 @@ end
 
 for variable, main_part in pairs({ today = "local today = " .. KEEP,
   global = "setmetatable(_G, nil) global = " .. KEEP,
+  ["app.db.today"] = ("local app = { db = { today = %s } }"):format(KEEP),
   ["state.today"] = ("local state = { today = %s }"):format(KEEP) }) do
   it(("warns once of a new set in %s, with and without a disk"):format(variable), function()
     for _, disk in ipairs({ true, false }) do
@@ -25,6 +26,11 @@ for variable, main_part in pairs({ today = "local today = " .. KEEP,
     end
   end)
 end
+
+it("warns if the script replaces a table around the object", function()
+  assert.matches("app.db.today has a new object", log_of(("local app = { db = { today = %s } }")
+    :format(KEEP), "app.db = { today = seen.new() }", false), 1, true)
+end)
 
 it("says nothing while the script still has the object", function()
   assert.not_matches("warning", log_of(("local all = %s local shown = all"):format(KEEP),
