@@ -3,6 +3,7 @@
 #include "node/disk/gate.h"
 
 #include "bind/bind.h"
+#include "node/disk/durable.h"
 #include "node/disk/reserve.h"
 #include "node/intake.h"
 
@@ -83,25 +84,63 @@ static uint64_t check_bytes(lua_State *L, int argument)
   return (uint64_t)bytes;
 }
 
-/* note_sizes(copy_bytes, waste_bytes): see reserve_note_store. */
-static int note_sizes(lua_State *L)
+/* key_bytes(key): see wal_key_bytes. */
+static int key_bytes(lua_State *L)
 {
-  reserve_note_store(check_store(L), check_bytes(L, 1), check_bytes(L, 2));
+  const struct wal *w = &check_store(L)->gate.store.log->wal;
+  lua_pushinteger(L, (lua_Integer)wal_key_bytes(w, bind_check_slice(L, 1)));
+  return 1;
+}
+
+/* note_waste(bytes): see reserve_note_waste. */
+static int note_waste(lua_State *L)
+{
+  reserve_note_waste(check_store(L), check_bytes(L, 1));
   return 0;
 }
 
-/* is_tight(): see reserve_is_near. */
+/* is_tight(piece_bytes): see reserve_is_near. */
 static int is_tight(lua_State *L)
 {
-  lua_pushboolean(L, reserve_is_near(check_store(L)));
+  lua_pushboolean(L, reserve_is_near(node_of(L), check_bytes(L, 1)));
   return 1;
 }
 
-/* can_compact(live_bytes, waste_bytes): see reserve_can_compact. */
+/* must_squeeze(): see reserve_must_squeeze. */
+static int must_squeeze(lua_State *L)
+{
+  lua_pushboolean(L, reserve_must_squeeze(check_store(L)));
+  return 1;
+}
+
+/* can_compact(object_bytes): see reserve_can_compact. */
 static int can_compact(lua_State *L)
 {
-  lua_pushboolean(L, reserve_can_compact(check_store(L), check_bytes(L, 1), check_bytes(L, 2)));
+  lua_pushboolean(L, reserve_can_compact(check_store(L), check_bytes(L, 1)));
   return 1;
+}
+
+/* hold_writes(): see wal_hold. */
+static int hold_writes(lua_State *L)
+{
+  wal_hold(&check_store(L)->gate.store.log->wal);
+  return 0;
+}
+
+/* release_writes(): see durable_release. */
+static int release_writes(lua_State *L)
+{
+  durable_release(check_store(L)->gate.store.log);
+  return 0;
+}
+
+/* rewrite(): see durable_rewrite_now. */
+static int rewrite(lua_State *L)
+{
+  struct node *n = check_store(L);
+  durable_rewrite_now(n->gate.store.log);
+  reserve_measure_again(n);
+  return 0;
 }
 
 int bind_gate(lua_State *L)
@@ -114,11 +153,16 @@ int bind_gate(lua_State *L)
                                        {"change", change},
                                        {"committed", committed},
                                        {"has_room", has_room},
+                                       {"hold_writes", hold_writes},
                                        {"is_tight", is_tight},
                                        {"keep_set", bind_keep_set},
+                                       {"key_bytes", key_bytes},
+                                       {"must_squeeze", must_squeeze},
                                        {"news", news},
-                                       {"note_sizes", note_sizes},
+                                       {"note_waste", note_waste},
                                        {"open", open_store},
+                                       {"release_writes", release_writes},
+                                       {"rewrite", rewrite},
                                        {nullptr, nullptr}};
   luaL_newlib(L, functions);
   return 1;

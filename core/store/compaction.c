@@ -80,8 +80,7 @@ enum compaction_need compaction_decide(const struct compaction_facts *f)
     return COMPACTION_URGENT;
   if (f->is_under_way)
     return is_outrun(f) ? COMPACTION_URGENT : COMPACTION_NOT_DUE;
-  if (is_mostly_garbage(f) || f->room_bytes < low_room_bytes(f) ||
-      f->room_bytes < f->wanted_room_bytes)
+  if (is_mostly_garbage(f) || f->room_bytes < low_room_bytes(f))
     return COMPACTION_DUE;
   return COMPACTION_NOT_DUE;
 }
@@ -154,7 +153,6 @@ struct compaction_facts compaction_observe(struct compaction *c, const struct wa
                                .garbage_bytes = garbage_of(w, live),
                                .live_records = log_live(w->log).records,
                                .records = w->current.records,
-                               .wanted_room_bytes = c->wanted_room_bytes,
                                .largest_bytes = c->largest_bytes,
                                .peak_bytes = c->peak_bytes,
                                .appended_bytes = end - w->rewrite.first_end,
@@ -165,14 +163,6 @@ struct compaction_facts compaction_observe(struct compaction *c, const struct wa
   f.room_bytes = c->room_bytes;
   f.is_backing_off = end < c->retry_end && f.records < c->retry_records;
   return f;
-}
-
-uint64_t compaction_gain_bytes(const struct wal *w, uint64_t room_bytes)
-{
-  const uint64_t live = wal_live_bytes(w), garbage = garbage_of(w, live);
-  const uint64_t copied = w->rewrite.next.bytes;
-  const bool fits = room_bytes + copied >= copy_bytes(live);
-  return fits && is_worthwhile(garbage, live) ? garbage + copied : 0;
 }
 
 /* --- failures ------------------------------------------------------------------------- */
@@ -190,7 +180,6 @@ void compaction_ended(struct compaction *c, const struct wal *w)
 {
   *c = (struct compaction){.largest_bytes = c->largest_bytes / 2,
                            .peak_bytes = c->peak_bytes / 2,
-                           .wanted_room_bytes = c->wanted_room_bytes,
                            .has_reserve = c->has_reserve && w->given_up.text[0] == '\0'};
   if (w->given_up.text[0] != '\0') {
     c->retry_end = wal_file_end(&w->current) + retry_bytes(w);

@@ -37,7 +37,6 @@ struct compaction {
   bool has_reserve; /* the file has grown although the disk reports no room */
   /* after a failure, retry once the file reaches this size or this many records */
   uint64_t retry_end, retry_records;
-  uint64_t wanted_room_bytes; /* the log's owner may ask for this much free space */
 };
 
 /* Everything that the decision depends on. */
@@ -47,10 +46,9 @@ struct compaction_facts {
   /* The free space, plus the space that a running compaction's copy has taken. It is UINT64_MAX if
    * the free space is unknown. */
   uint64_t room_bytes;
-  uint64_t wanted_room_bytes; /* the free space that the log's owner needs */
-  uint64_t largest_bytes;     /* the size of the largest recent change */
-  uint64_t peak_bytes;        /* the recent peak of the live bytes */
-  uint64_t appended_bytes;    /* the bytes appended since the running compaction began */
+  uint64_t largest_bytes;  /* the size of the largest recent change */
+  uint64_t peak_bytes;     /* the recent peak of the live bytes */
+  uint64_t appended_bytes; /* the bytes appended since the running compaction began */
   bool is_under_way;
   bool is_backing_off; /* the last compaction failed, and the file has grown little since */
   bool is_broken;      /* a sync has failed, so all later syncs will fail too */
@@ -66,10 +64,6 @@ enum compaction_need compaction_decide(const struct compaction_facts *f);
 /* Resets the history, and after a failure sets when to retry. Call this whenever a compaction has
  * ended, even if it has failed. */
 void compaction_ended(struct compaction *c, const struct wal *w);
-
-/* Returns by how much the disk's free space, which is `room_bytes` now, would grow through a
- * compaction. Returns 0 if a compaction is not worthwhile, or its copy does not fit. */
-uint64_t compaction_gain_bytes(const struct wal *w, uint64_t room_bytes);
 
 /* Returns how many more free bytes the disk needs. That covers the pending changes, `other_bytes`,
  * and the copy for a compaction or conversion, if one is due or `has_failed`. Returns 0 if the disk

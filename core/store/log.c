@@ -15,6 +15,7 @@ struct key {
   struct places places;   /* with one */
   int64_t committed;      /* -1: none */
   int64_t start;
+  uint64_t value_bytes; /* of its places */
   size_t length;
   char name[];
 };
@@ -167,6 +168,7 @@ static int add_place(struct log *l, struct key *k, int64_t offset, struct slice 
   if (*place == nullptr)
     return LOG_NO_MEMORY;
   (*place)->value_bytes = (uint32_t)value.length;
+  k->value_bytes += value.length;
   l->live_bytes += k->length + value.length;
   return 1;
 }
@@ -184,8 +186,9 @@ static void trim(struct log *l, struct key *k, int64_t start)
   l->total -= count_of(k);
   entries_trim(&k->entries, start);
   const size_t places = k->places.count;
-  l->live_bytes -= places_trim(&k->places, start);
-  l->live_bytes -= (uint64_t)(places - k->places.count) * k->length;
+  const uint64_t value_bytes = places_trim(&k->places, start);
+  k->value_bytes -= value_bytes;
+  l->live_bytes -= value_bytes + (uint64_t)(places - k->places.count) * k->length;
   if (k->start == 0)
     count_offset(l, k);
   l->bytes += k->entries.size_bytes + k->places.size_bytes;
@@ -308,6 +311,14 @@ int log_needs(const struct log *l, const struct log_record *r, struct place **pl
 struct log_live log_live(const struct log *l)
 {
   return (struct log_live){l->total + l->offset_count, l->live_bytes};
+}
+
+struct log_live log_live_entries(const struct log *l, struct slice key)
+{
+  const struct key *k = find(l, key);
+  if (k == nullptr)
+    return (struct log_live){};
+  return (struct log_live){k->places.count, k->value_bytes + k->places.count * k->length};
 }
 
 /* Finds from the index alone how many entries a query returns, and the length of their text. */

@@ -100,6 +100,9 @@ struct log_live {
 
 struct log_live log_live(const struct log *l);
 
+/* The same for the entries of one key. O(1). */
+struct log_live log_live_entries(const struct log *l, struct slice key);
+
 /* --- reading ------------------------------------------------------------------- */
 
 /* The state of a key. */

@@ -15,6 +15,18 @@ static int reserve(struct log_store *self, size_t bytes)
   return bytes_reserve(&w->current.tail, record_bytes);
 }
 
+void wal_hold(struct wal *w)
+{
+  w->holds_writes = true;
+}
+
+void wal_release(struct wal *w)
+{
+  w->holds_writes = false;
+  w->refusal.text[0] = '\0';
+  (void)wal_file_write(&w->current, &w->refusal);
+}
+
 static void write_change(struct log_store *self, const struct log_record *r, struct place *place)
 {
   struct wal *w = (struct wal *)self;
@@ -22,8 +34,8 @@ static void write_change(struct log_store *self, const struct log_record *r, str
     place_set_position(place, w->side, wal_file_end(&w->current));
   (void)wal_file_add(&w->current, r, nullptr); /* there is room */
   w->last++;
-  w->refusal.text[0] = '\0';
-  (void)wal_file_write(&w->current, &w->refusal);
+  if (!w->holds_writes)
+    wal_release(w);
 }
 
 /* The bytes to read at once: those of the first place, and of the next ones while they are near. */
@@ -179,13 +191,20 @@ void wal_close(struct wal *w)
 
 size_t wal_bytes(const struct wal *w)
 {
-  return w->current.tail.capacity + w->rewrite.next.tail.capacity + w->reader.window.capacity;
+  const size_t tail_bytes = w->holds_writes ? 0 : w->current.tail.capacity;
+  return tail_bytes + w->rewrite.next.tail.capacity + w->reader.window.capacity;
 }
 
 uint64_t wal_live_bytes(const struct wal *w)
 {
   const struct log_live live = log_live(w->log);
   return WAL_HEADER_BYTES + live.records * WAL_RECORD_BYTES + live.bytes;
+}
+
+uint64_t wal_key_bytes(const struct wal *w, struct slice key)
+{
+  const struct log_live live = log_live_entries(w->log, key);
+  return live.records * WAL_RECORD_BYTES + live.bytes;
 }
 
 /* Applies a record that is at `position` of the current file. */

@@ -40,6 +40,7 @@ struct wal {
   struct error refusal;    /* why the last write failed, or empty */
   struct error given_up;   /* why the last rewrite failed, or empty */
   struct error unreadable; /* the reason for the last LOG_UNREADABLE */
+  bool holds_writes;       /* see wal_hold */
 
   /* private to core/store */
   struct rewrite rewrite;
@@ -65,11 +66,21 @@ void wal_abandon(struct wal *w);
 /* Closes the files. */
 void wal_close(struct wal *w);
 
-/* The memory in use, without the index. */
+/* Keeps later changes in memory. A rewrite can then drop what they make obsolete, and needs no room
+ * for them in the old file. Call wal_release before any sync. */
+void wal_hold(struct wal *w);
+
+/* Writes the changes that are still in memory, and each later one at once. */
+void wal_release(struct wal *w);
+
+/* The memory in use, without the index. Held changes do not count, since they must not fail. */
 size_t wal_bytes(const struct wal *w);
 
 /* The length that the file would have after a compaction. O(1). */
 uint64_t wal_live_bytes(const struct wal *w);
+
+/* The part of that length that the entries of one key take. O(1). */
+uint64_t wal_key_bytes(const struct wal *w, struct slice key);
 
 /* Fails, as all later syncs do, if another program has deleted or replaced the file. Returns 1
  * with `e` filled if syncs work, but a rewrite would put the log in another folder. */

@@ -83,7 +83,7 @@ int durable_rewrite(struct durable *d)
   return -1;
 }
 
-static void compact_now(struct durable *d)
+void durable_rewrite_now(struct durable *d)
 {
   rewrite_cancel(&d->wal);
   d->compacts_itself = 1;
@@ -100,7 +100,7 @@ static void compact_if_due(struct durable *d, int may_block)
   const struct compaction_facts facts = compaction_observe(&d->compaction, &d->wal);
   const enum compaction_need need = compaction_decide(&facts);
   if (need == COMPACTION_URGENT || (need == COMPACTION_DUE && may_block)) {
-    compact_now(d);
+    durable_rewrite_now(d);
   } else if (need == COMPACTION_DUE) {
     d->compacts_itself = 1;
     (void)durable_rewrite(d);
@@ -162,19 +162,31 @@ static int sync_now(struct durable *d, struct error *e)
 }
 
 /* Starts a compaction when one is due, and reports a write that has failed. */
-static void after_change(void *ctx)
+static void check_writes(struct durable *d)
 {
-  struct durable *d = ctx;
   const struct wal *w = &d->wal;
   struct error e;
-  if (d->is_gated)
-    gate_note_change(d);
   compact_if_due(d, 0);
   if (w->refusal.text[0] != '\0' && !d->was_refused) {
     (void)fail(d, w->refusal.text, &e);
     node_logf(d->node, "%s; what follows waits in memory", e.text);
   }
   d->was_refused = w->refusal.text[0] != '\0';
+}
+
+static void after_change(void *ctx)
+{
+  struct durable *d = ctx;
+  if (d->is_gated)
+    gate_note_change(d);
+  if (!d->wal.holds_writes)
+    check_writes(d);
+}
+
+void durable_release(struct durable *d)
+{
+  wal_release(&d->wal);
+  check_writes(d);
 }
 
 static void wake(void *ctx)

@@ -25,4 +25,11 @@ void durable_close(struct durable *d);
  * starts by itself (store/compaction.h). Returns 0, or -1 with wal.given_up filled. */
 [[nodiscard]] int durable_rewrite(struct durable *d);
 
+/* Compacts the log and blocks until that is done, in place of any compaction under way. It logs a
+ * failure. */
+void durable_rewrite_now(struct durable *d);
+
+/* As wal_release, and reports a write that fails. */
+void durable_release(struct durable *d);
+
 #endif

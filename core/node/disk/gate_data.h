@@ -40,9 +40,11 @@ struct reserve {
   int64_t measured_us;
   int64_t taken_bytes; /* the node's count at that time */
   uint64_t room_bytes;
-  uint64_t copy_bytes, waste_bytes; /* see reserve_note_store */
-  const char *reported;             /* why changes are refused, as the log says; or null */
+  uint64_t store_bytes; /* what the store's files took at that time */
+  uint64_t waste_bytes; /* see reserve_note_waste */
+  const char *reported; /* why changes are refused, as the log says; or null */
   bool is_measured;
+  bool covers_copy; /* the store has an object that compacts itself */
 };
 
 /* A zeroed struct is an open gate. */

@@ -5,6 +5,7 @@
 enum {
   RESERVE_BYTES = 128 << 10,
   STORED_BYTES_PER_BYTE = 4, /* of a request; escapes, keys and headers make it longer on disk */
+  MIN_GAIN_BYTES = 16 << 10, /* less is not worth a copy, even on a full disk */
   RECHECK_US = 1000000
 };
 
@@ -18,6 +19,13 @@ static void measure(struct node *n)
   r->measured_us = n->now_us;
   r->taken_bytes = n->taken_bytes - (int64_t)n->line.length;
   r->room_bytes = file->vtable->room != nullptr ? file->vtable->room(file) : UINT64_MAX;
+  const struct durable *store = n->gate.store.log;
+  r->store_bytes = store != nullptr ? store->wal.current.bytes + store->wal.rewrite.next.bytes : 0;
+}
+
+void reserve_measure_again(struct node *n)
+{
+  n->gate.reserve.is_measured = false;
 }
 
 /* --- the store's copies --------------------------------------------------------------------- */
@@ -27,55 +35,67 @@ static uint64_t minus(uint64_t a, uint64_t b)
   return a > b ? a - b : 0;
 }
 
-/* Returns the free space that the store needs for its copies, with a margin for the changes that
- * come before and during them. It needs none unless it has an object that compacts itself. */
-static uint64_t needed_bytes(const struct node *n)
+/* Returns the free space that a new file of the store could take. The last measurement may be older
+ * than the store's own writes. */
+static uint64_t store_room_bytes(const struct node *n)
 {
   const struct reserve *r = &n->gate.reserve;
-  if (r->copy_bytes + r->waste_bytes == 0)
-    return 0;
-  const uint64_t live_bytes = minus(wal_live_bytes(&n->gate.store.log->wal), r->waste_bytes);
-  return r->copy_bytes + live_bytes + live_bytes / 8 + RESERVE_BYTES;
+  if (r->room_bytes == UINT64_MAX)
+    return UINT64_MAX;
+  return minus(r->room_bytes + r->store_bytes, n->gate.store.log->wal.current.bytes);
 }
 
-/* Returns the free space below which compactions begin, so that clients are seldom refused. */
-static uint64_t near_bytes(const struct node *n)
+static uint64_t live_bytes(const struct node *n)
 {
-  return needed_bytes(n) + needed_bytes(n) / 32 + RESERVE_BYTES;
+  return minus(wal_live_bytes(&n->gate.store.log->wal), n->gate.reserve.waste_bytes);
 }
 
-/* Whether the store's file leaves less free space than that, even once its garbage has gone. */
-static bool leaves_less_than(const struct node *n, uint64_t bytes)
+/* Whether the store lacks room for its copy and a margin, once its held changes and so many further
+ * bytes are written. The margin takes the removals, and the error of our estimate. */
+static bool is_short(const struct node *n, uint64_t further_bytes)
 {
-  const uint64_t room_bytes = n->gate.reserve.room_bytes;
-  if (room_bytes >= bytes)
+  if (!n->gate.reserve.covers_copy)
     return false;
-  const struct wal *w = &n->gate.store.log->wal;
-  return room_bytes + compaction_gain_bytes(w, room_bytes) < bytes;
+  const struct wal_file *f = &n->gate.store.log->wal.current;
+  const uint64_t live = live_bytes(n), held_bytes = wal_file_end(f) - f->bytes;
+  return store_room_bytes(n) < live + live / 8 + RESERVE_BYTES + held_bytes + further_bytes;
 }
 
-void reserve_note_store(struct node *n, uint64_t copy_bytes, uint64_t waste_bytes)
+static bool can_squeeze(const struct node *n)
 {
-  n->gate.reserve.copy_bytes = copy_bytes;
+  const struct wal *w = &n->gate.store.log->wal;
+  const uint64_t live = live_bytes(n);
+  return minus(wal_file_end(&w->current), live) > live / 16 + MIN_GAIN_BYTES &&
+         store_room_bytes(n) >= live + RESERVE_CLEAR_BYTES && w->failure.text[0] == '\0';
+}
+
+void reserve_note_waste(struct node *n, uint64_t waste_bytes)
+{
+  n->gate.reserve.covers_copy = true;
   n->gate.reserve.waste_bytes = waste_bytes;
-  n->gate.store.log->compaction.wanted_room_bytes = needed_bytes(n) > 0 ? near_bytes(n) : 0;
 }
 
-bool reserve_is_near(struct node *n)
+bool reserve_is_near(struct node *n, uint64_t piece_bytes)
+{
+  if (!n->gate.reserve.covers_copy)
+    return false;
+  measure(n);
+  return is_short(n, STORED_BYTES_PER_BYTE * piece_bytes);
+}
+
+bool reserve_must_squeeze(struct node *n)
 {
   measure(n);
-  return leaves_less_than(n, near_bytes(n));
+  return is_short(n, 0) && can_squeeze(n);
 }
 
-bool reserve_can_compact(struct node *n, uint64_t live_bytes, uint64_t waste_bytes)
+bool reserve_can_compact(struct node *n, uint64_t object_bytes)
 {
-  const struct wal *w = &n->gate.store.log->wal;
-  const uint64_t file_copy_bytes = minus(wal_live_bytes(w), waste_bytes);
   /* A rewrite that is under way would copy the waste, and the object's copy too. */
-  const uint64_t rewrite_bytes = w->state == WAL_IDLE ? 0 : waste_bytes + live_bytes;
+  const bool is_idle = n->gate.store.log->wal.state == WAL_IDLE;
+  const uint64_t rewrite_bytes = is_idle ? 0 : n->gate.reserve.waste_bytes + object_bytes;
   measure(n);
-  return n->gate.reserve.room_bytes >=
-         live_bytes + file_copy_bytes + rewrite_bytes + RESERVE_REMOVAL_BYTES;
+  return !is_short(n, object_bytes + rewrite_bytes);
 }
 
 /* --- refusing changes ----------------------------------------------------------------------- */
@@ -117,7 +137,7 @@ bool reserve_is_reached(struct node *n)
   if (r->room_bytes < RESERVE_BYTES)
     report(n, full_disk);
   else
-    report(n, leaves_less_than(n, needed_bytes(n)) ? full_store : nullptr);
+    report(n, is_short(n, 0) && !can_squeeze(n) ? full_store : nullptr);
   /* One turn may take more than the disk has left. That is no news for the operator. */
   const uint64_t turn_bytes = STORED_BYTES_PER_BYTE * (uint64_t)(n->taken_bytes - r->taken_bytes);
   return r->reported != nullptr || r->room_bytes < turn_bytes;

@@ -18,7 +18,7 @@ local PIECE_OVERHEAD = 64 -- about the bytes that the file takes for a piece, be
 local MIN_WASTE = 256 << 10 -- less waste causes a compaction only if the disk is short of room
 -- A compaction writes so many bytes for each byte of the changes that come meanwhile. If it were
 -- slower than the script, it might never end.
-local PACE, TIGHT_PACE = 2, 32
+local PACE = 2
 
 --- Returns the next piece, of about the given length, and whether it is the last.
 ---@alias hearsay.durable.keyed.Writer fun(bytes: integer): string, boolean
@@ -112,18 +112,34 @@ local function note_stored(self, bytes)
 end
 
 ---@param self hearsay.durable.keyed.Form
+---@return boolean
+local function is_worth_compacting(self)
+  return self.waste_bytes > math.max(self.live_bytes, self.min_waste_bytes)
+    and self.shelf:can_compact()
+end
+
+---@param self hearsay.durable.keyed.Form
+---@return hearsay.durable.keyed.Compaction
 local function begin_compaction(self)
-  self.compaction = { write = self.contents:all(), first = store.file:next_offset(self.shelf.key),
-    waste_bytes = self.waste_bytes, copied_bytes = 0, due_bytes = 0 }
   self.min_waste_bytes, self.text_bytes, self.escaped_bytes = MIN_WASTE, 1, 1
+  return { write = self.contents:all(), first = store.file:next_offset(self.shelf.key),
+    waste_bytes = self.waste_bytes, copied_bytes = 0, due_bytes = 0 }
+end
+
+---@param self hearsay.durable.keyed.Form
+---@param run hearsay.durable.keyed.Compaction
+local function end_compaction(self, run)
+  store.file.logs:retain(self.shelf.key, run.first)
+  self.compaction, self.waste_bytes = nil, math.max(self.waste_bytes - run.waste_bytes, 0)
+  store.note_sizes()
 end
 
 -- Goes on with the compaction until it ends, or until the disk has no room. In that case a later
 -- commit resumes it.
 ---@param self hearsay.durable.keyed.Form
 local function compact(self)
-  if not self.compaction and self.shelf:can_compact() then
-    begin_compaction(self)
+  if not self.compaction and is_worth_compacting(self) then
+    self.compaction = begin_compaction(self)
   end
   local run = self.compaction
   while run and self.compaction == run and gate.has_room() do
@@ -131,9 +147,7 @@ local function compact(self)
     run.copied_bytes, run.due_bytes = run.copied_bytes + bytes, math.max(run.due_bytes - bytes, 0)
     store.commit()
     if is_last and self.compaction == run then
-      store.file.logs:retain(self.shelf.key, run.first)
-      self.compaction, self.waste_bytes = nil, math.max(self.waste_bytes - run.waste_bytes, 0)
-      store.note_sizes()
+      end_compaction(self, run)
     elseif run.due_bytes == 0 then
       node.sleep(0)
     end
@@ -174,29 +188,40 @@ function Form:rewrite()
   self.must_rewrite = false
 end
 
-function Form:sizes()
-  local scale = self.escaped_bytes / self.text_bytes
-  return scale * self.live_bytes, scale * self.waste_bytes,
-    self.compaction and scale * self.compaction.copied_bytes or 0
+function Form:estimate()
+  return self.live_bytes * self.escaped_bytes / self.text_bytes
+end
+
+function Form:measure()
+  local write, bytes = self.contents:all(), 0
+  self.text_bytes, self.escaped_bytes = 1, 1
+  repeat
+    host.next_slice()
+    local piece, is_last = write(PIECE_BYTES)
+    measure(self, piece)
+    bytes = bytes + PIECE_OVERHEAD
+  until is_last
+  return bytes + self.escaped_bytes
+end
+
+---@param write fun()
+function Form:compact_now(write)
+  self.compaction = nil
+  local run = begin_compaction(self)
+  repeat
+    local _, is_last = add_piece(self, run.write)
+    write()
+  until is_last
+  end_compaction(self, run)
 end
 
 ---@param self hearsay.durable.keyed.Form
 local function add_changes(self)
   local bytes, run = add_pieces(self, self.contents:changes()), self.compaction
   note_stored(self, bytes)
-  -- A full disk may have no room for the list of many removals, but for the few keys that are left.
-  if self.live_bytes < bytes / 2 and gate.is_tight() then
-    self:rewrite()
-  elseif run then
-    run.due_bytes = run.due_bytes + bytes * (gate.is_tight() and TIGHT_PACE or PACE)
+  if run then
+    run.due_bytes = run.due_bytes + bytes * PACE
   end
-end
-
----@param self hearsay.durable.keyed.Form
----@return boolean
-local function is_compaction_due(self)
-  return self.compaction ~= nil
-    or self.waste_bytes > math.max(self.live_bytes, self.min_waste_bytes) or self.shelf:is_pressed()
 end
 
 function Form:collect()
@@ -206,7 +231,7 @@ function Form:collect()
   elseif has_changes then
     add_changes(self)
   end
-  if not self.is_compacting and is_compaction_due(self) then
+  if not self.is_compacting and (self.compaction or is_worth_compacting(self)) then
     self.is_compacting = pcall(node.spawn, compact_in_task, self)
   end
   return has_changes

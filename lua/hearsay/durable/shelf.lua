@@ -3,8 +3,6 @@
 
 local gate = require "hearsay.gate"
 
-local MIN_GAIN = 16 << 10 -- bytes; less waste is not worth a compaction even on a full disk
-
 --- Where an object is loaded from: usually its key in the store.
 ---@class hearsay.durable.Source
 ---@field name string for messages
@@ -26,8 +24,11 @@ local MIN_GAIN = 16 << 10 -- bytes; less waste is not worth a compaction even on
 ---   returns whether there were any
 ---@field has_changed? fun(self: any): boolean for an opaque object: since it was last collected
 ---@field rewrite fun(self: any) replaces all pieces by the object's present contents
----@field sizes? fun(self: any): number, number, number for a form that compacts itself: estimates
----   the bytes that the file has for its live data, for its waste, and for the copy under way
+---@field compact_now? fun(self: any, write: fun()) for a form that compacts itself: does so without
+---   waiting, in place of any compaction under way. `write` commits the pieces on the shelf
+---@field estimate? fun(self: any): number for such a form: about how many bytes of the file a
+---   compaction would leave to the object now. O(1)
+---@field measure? fun(self: any): integer counts those bytes, if the form can
 ---@field copy_piece? fun(self: any, piece: string, from: hearsay.durable.Source, to: any): string
 ---   for pieces that refer to chunks: copies those into a log, and returns the piece for the copies
 
@@ -39,6 +40,7 @@ local MIN_GAIN = 16 << 10 -- bytes; less waste is not worth a compaction even on
 ---@field is_loaded? boolean
 ---@field is_changed? boolean whether the object has reported a change that is not collected
 ---@field is_merging_stored? boolean see hearsay.durable.registry.merge_stored
+---@field correction number the factor by which the form's `estimate` was last found wrong
 ---@field queue string[] the pieces for the next commit
 ---@field is_replacing? boolean whether those replace all earlier pieces
 ---@field first? integer the offset of the first of them, during such a commit
@@ -61,7 +63,7 @@ end
 ---@param was? string
 ---@return hearsay.durable.shelf.Shelf
 function shelf.new(name, was)
-  return setmetatable({ name = name, was = was, queue = {} }, Shelf)
+  return setmetatable({ name = name, was = was, queue = {}, correction = 1 }, Shelf)
 end
 
 ---@param form hearsay.durable.Form
@@ -92,18 +94,17 @@ function Shelf:note_clear()
   form:note_clear()
 end
 
---- Whether the disk is so short of room that the object should compact itself for a small gain.
----@return boolean
-function Shelf:is_pressed()
-  local live_bytes, waste_bytes = self.form:sizes()
-  return waste_bytes > live_bytes / 16 + MIN_GAIN and gate.is_tight()
+--- Estimates what the file needs for an object that compacts itself, without its waste.
+---@return number
+function Shelf:live_bytes()
+  return self.correction * self.form:estimate()
 end
 
---- Whether the disk has room for the object's compaction, and for that of the file afterwards.
+--- Whether the disk has room for the object's compaction in the background. If it has not,
+--- hearsay.durable.room calls the form's `compact_now` in time.
 ---@return boolean
 function Shelf:can_compact()
-  local live_bytes, waste_bytes = self.form:sizes()
-  return gate.can_compact(live_bytes, waste_bytes)
+  return gate.can_compact(self:live_bytes())
 end
 
 ---@param piece string

@@ -25,6 +25,7 @@ local lists = require "hearsay.internal.lists"
 local names = require "hearsay.durable.names"
 local node = require "hearsay.core"
 local registry = require "hearsay.durable.registry"
+local room = require "hearsay.durable.room"
 local shelves = require "hearsay.durable.shelf"
 
 ---@class hearsay.durable.store
@@ -60,19 +61,11 @@ local function write_queues()
   end
 end
 
---- Tells the gate how much room the objects need for their compactions: see
---- core/node/disk/reserve.h. Call it after each change of the file that is not a commit.
-function store.note_sizes()
-  local copy_bytes, waste_bytes = 0, 0
-  for _, shelf in ipairs(registry.all) do
-    if shelf.is_loaded and shelf.form.sizes then
-      local live, waste, copied = shelf.form:sizes()
-      copy_bytes = copy_bytes + math.max(live - copied, 0)
-      waste_bytes = waste_bytes + waste + copied
-    end
-  end
-  gate.note_sizes(copy_bytes, waste_bytes)
-end
+--- Call this after each change of the file that is not a commit.
+store.note_sizes = room.note_sizes
+
+--- Call this with the length of a chunk that goes into the file ahead of its commit.
+store.expect = room.expect
 
 --- Writes all changes so far as one commit. Raises if an object has a state that is not JSON. Call
 --- it only in a task that has no changes of its own, or that is about to wait.
@@ -83,12 +76,14 @@ function store.commit()
       has_opaque_change = true
     end
   end
+  local bytes = 0
   for _, shelf in ipairs(registry.all) do
-    if shelf.queue[1] or shelf.is_replacing then
-      write_queues()
-      store.note_sizes()
-      break
+    for _, piece in ipairs(shelf.queue) do
+      bytes = bytes + #piece
     end
+  end
+  if store.file then
+    room.write(write_queues, bytes)
   end
   gate.committed(has_opaque_change)
   has_opaque_change = false

@@ -348,64 +348,49 @@ describe("a map on a disk that is short of room", function()
     assert.equal(1, removals)
   end)
 
-  it("counts what a compaction has written as live, and what replaces it as waste", function()
+  it("estimates its live data by its entries, corrected by its last compaction", function()
     local host = compacted()
     local disk = host.map.disk
     local first_bytes = disk.first_bytes
-    assert.same({ first_bytes, 0, 0 }, { disk:sizes() })
     host.map:put("large", LARGE:upper())
     disk:collect()
-    assert.same({ first_bytes, disk.later_bytes, 0 }, { disk:sizes() })
+    assert.equal(first_bytes, disk:estimate())
+    local function estimate(misestimate)
+      disk.misestimate = misestimate
+      return disk:estimate()
+    end
+    assert.same({ estimate(0), 2 * estimate(0) }, { estimate(-50), estimate(1 << 19) })
   end)
 
-  it("bounds its estimate of the live data by its entries and by its file", function()
-    local disk = compacted().map.disk
-    local function live_bytes(misestimate, first_bytes)
-      disk.misestimate, disk.first_bytes = misestimate, first_bytes
-      return (disk:sizes())
-    end
-    local estimate = live_bytes(0, 1 << 20)
-    assert.same({ estimate, 2 * estimate, 100 },
-      { live_bytes(-50, 1 << 20), live_bytes(1 << 19, 1 << 20), live_bytes(0, 100) })
+  it("keeps its whole log until its expiry times are corrected", function()
+    local host = compacted()
+    local disk = host.map.disk
+    host.map:put("large", LARGE:upper())
+    host.modules["hearsay.gate"].can_compact = function() return false end
+    host:run(TURN)
+    disk.recovery = {}
+    disk:compact_now(host.modules["hearsay.durable.store"].commit)
+    assert.same({ 2, disk.first_bytes + disk.later_bytes }, { count(host), disk:estimate() })
   end)
 
-  it("tells the store how far its copy has come, and when the old records have gone", function()
-    local host, noted = start(), {}
-    host.modules["hearsay.durable.store"].note_sizes = function()
-      table.insert(noted, select(3, host.map.disk:sizes()) > #LARGE)
-    end
+  it("tells the store of each chunk, and when the old records have gone", function()
+    local host, notes = start(), 0
+    host.modules["hearsay.durable.store"].note_sizes = function() notes = notes + 1 end
     host.map:put("large", LARGE)
     host:run(TURN)
-    assert.same({ true, false }, noted)
+    assert.equal(2, notes)
   end)
 
-  it("compacts for a small gain, also without a further change", function()
-    local host, gate = compacted()
-    lab.fill(host.map, 4, LARGE)
-    host:run(TURN)
-    for _ = 1, 2 do
-      host.map:put("large", LARGE:upper())
-      host:run(TURN)
+  it("can compact at once, which ends the compaction under way", function()
+    local host, waits = start(), 0
+    function host.node.sleep()
+      waits = waits + 1
+      host.map:put("late", 1)
+      host.map.disk:compact_now(host.modules["hearsay.durable.store"].commit)
     end
-    assert.equal(3, count(host))
-    function gate.is_tight() return true end
-    host.map.disk:collect()
+    lab.fill(host.map, 8, LARGE)
     host:run(TURN)
-    assert.equal(1, count(host))
-  end)
-
-  it("stops waiting between its chunks only if changes also outrun it", function()
-    local function waits(is_tight, appended_bytes)
-      local host, total = start(), 0
-      host.modules["hearsay.gate"].is_tight = function() return is_tight end
-      function host.node.sleep()
-        total = total + 1
-        host.map.disk.later_bytes = host.map.disk.later_bytes + appended_bytes
-      end
-      lab.fill(host.map, 8, LARGE)
-      host:run(TURN)
-      return total
-    end
-    assert.same({ 2, 2, 1 }, { waits(false, 50000), waits(true, 100), waits(true, 50000) })
+    assert.same({ 1, 1, false }, { waits, count(host), host.map.disk.must_compact })
+    assert.same(host.map:value(), restart(host).map:value())
   end)
 end)

@@ -39,9 +39,9 @@ local function store_map(host)
   local store = { file = { logs = disk } }
   function gate.news() has_news = true end
   function gate.can_compact() return true end
-  function gate.is_tight() return false end
   function gate.admit_removal() end
   function store.note_sizes() end
+  function store.expect() end
   gate.change = gate.news
   host.modules["hearsay.gate"], host.modules["hearsay.durable.store"] = gate, store
   local shelf = environment.require("hearsay.durable.shelf").new("map")
