@@ -143,17 +143,16 @@ local function run_handler(handler, msg)
   return reply, err
 end
 
+-- A wrapper names its `self`, and makes no tail call, so that core/script/slips.c can still explain
+-- a dot in place of a colon.
 local wrappers = {}
 
 ---@param method function
 ---@param advice string
 ---@return function
 function wrappers.value(method, advice)
-  return function(...)
-    if not copies_of[coroutine.running()] then
-      return method(...)
-    end
-    local value = method(...)
+  return function(self, ...)
+    local value = method(self, ...)
     note_read(value, advice)
     return value
   end
@@ -163,11 +162,11 @@ end
 ---@param advice string
 ---@return function
 function wrappers.iterator(method, advice)
-  return function(...)
+  return function(self, ...)
+    local next_item, _, _, closing = method(self, ...)
     if not copies_of[coroutine.running()] then
-      return method(...)
+      return next_item, nil, nil, closing
     end
-    local next_item, _, _, closing = method(...)
     return function()
       local key, value = next_item()
       note_read(value, advice)
