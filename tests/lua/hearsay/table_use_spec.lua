@@ -155,6 +155,14 @@ describe("the rule for objects", function()
     end
   end)
 
+  it("refuses a set or a counter inside a reply", function()
+    for _, class in ipairs({ CLASSES.or_set, CLASSES.g_counter }) do
+      local nodes = lab.start(('on("read", function() return %s end)'):format(class.new))
+      assert.equal(13, select(2, nodes:ask("n0", { type = "read" })).code)
+      assert.matches("cannot encode an object.*:value", nodes:log("n0"))
+    end
+  end)
+
   it("lets the main part label an object, unless that is a dict", function()
     local results = run("local function fill() end", { "dict.new().milk = 1",
       'local it = crdt.map.new() it.name = "shop" return it.name',
