@@ -18,6 +18,7 @@
 -- @module hearsay.txn
 
 local brief = require "hearsay.brief"
+local core = require "hearsay.txn_core"
 local errors = require "hearsay.errors"
 local expect = require "hearsay.internal.expect"
 local intake = require "hearsay.internal.intake"
@@ -25,7 +26,9 @@ local json = require "hearsay.json"
 
 local txn = {}
 
-local is_array, math_type, null, type = json.is_array, math.type, json.null, type
+local is_array, type = json.is_array, type
+
+local BITS, ALL_BITS = { r = 1, w = 2, append = 4 }, 7 -- of the kinds, as in core/bind/txn.c
 
 local FORMS = {
   r = '["r", key, null]', w = '["w", key, value]', append = '["append", key, element]',
@@ -35,21 +38,20 @@ local function refuse(name, format, ...)
   error(errors.new(name, "txn: " .. format:format(...)), 0)
 end
 
--- Returns a table whose keys are the allowed kinds of operations.
+-- Returns the bits of the allowed kinds of operations.
 local function allowed(kinds)
-  if kinds == nil then
-    return FORMS
+  if type(kinds) ~= "table" or kinds[1] == nil then
+    expect.that("txn.check", expect.is_list(kinds), "a list of kinds", kinds)
   end
-  expect.that("txn.check", expect.is_list(kinds), "a list of kinds", kinds)
-  local is_allowed = {}
+  local bits = 0
   for i = 1, #kinds do
-    local kind = kinds[i]
-    if not FORMS[kind] then
-      expect.that("txn.check", false, 'the kind "r", "w" or "append"', kind)
+    local bit = BITS[kinds[i]]
+    if not bit then
+      expect.that("txn.check", false, 'the kind "r", "w" or "append"', kinds[i])
     end
-    is_allowed[kind] = true
+    bits = bits | bit
   end
-  return is_allowed
+  return bits
 end
 
 -- Describes the allowed operations, for an error.
@@ -66,28 +68,19 @@ end
 -- @tparam[opt] {string,...} kinds the operations that are allowed; default: all three
 -- @raise error malformed_request
 function txn.check(operations, kinds)
-  local is_allowed, has_write = allowed(kinds), false
+  local bits = kinds == nil and ALL_BITS or allowed(kinds)
   if not is_array(operations) then
     refuse("malformed_request", "expected a list of %s, got %s", forms(kinds), brief(operations))
   end
-  for i = 1, #operations do
-    local op = operations[i]
-    local kind = is_array(op) and #op == 3 and op[1]
-    if not is_allowed[kind] or (kind == "r" and op[3] ~= null) then
-      refuse("malformed_request", "operation %d: expected %s, got %s", i, forms(kinds), brief(op))
-    elseif math_type(op[2]) ~= "integer" and type(op[2]) ~= "string" then
-      refuse("malformed_request", "operation %d: expected a key that is an integer or a string, "
-        .. "got %s", i, brief(op[2]))
-    end
-    if kind ~= "r" then
-      has_write = true
-      if type(op[3]) == "table" then
-        intake.check_depth(op[3])
-      end
-    end
-  end
-  if has_write then
+  local found, i = core.check(operations, bits, intake.check_depth)
+  if found == "writes" then
     intake.check_memory()
+  elseif found == "form" then
+    refuse("malformed_request", "operation %d: expected %s, got %s", i, forms(kinds),
+      brief(operations[i]))
+  elseif found == "key" then
+    refuse("malformed_request", "operation %d: expected a key that is an integer or a string, "
+      .. "got %s", i, brief(operations[i][2]))
   end
 end
 
@@ -117,30 +110,7 @@ function txn.run(operations, get, kinds)
       "a function from a key to its value", get)
   end
   txn.check(operations, kinds)
-  local done, writes, own = json.array(), {}, {} -- own: key to its entry in `writes`
-  for i = 1, #operations do
-    local op = operations[i]
-    local kind, key, value = op[1], op[2], op[3]
-    local write, old = own[key], nil
-    if write then
-      old = write[2]
-    elseif kind ~= "w" then
-      old = get(key)
-    end
-    if kind == "r" then
-      done[i] = json.array({ kind, key, old == nil and null or old })
-    else
-      done[i] = op
-      value = kind == "append" and append(old, value, i, key) or value
-      if write then
-        write[2] = value
-      else
-        write = { key, value }
-        own[key], writes[#writes + 1] = write, write
-      end
-    end
-  end
-  return done, writes
+  return core.run(operations, get, append)
 end
 
 return txn
