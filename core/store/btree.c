@@ -273,7 +273,7 @@ static int split_child(struct btree_pool *pool, struct btree_node *parent, unsig
 /* The node must be neither shared nor full. */
 // NOLINTNEXTLINE(misc-no-recursion): BTREE_LEVELS ends it
 static int put_below(struct btree_pool *pool, struct btree *t, struct btree_node *node,
-                     struct btree_item *item)
+                     struct btree_item *item, struct btree_item **old)
 {
   const struct slice key = btree_key(item);
   const struct place p = find(node, key);
@@ -281,6 +281,10 @@ static int put_below(struct btree_pool *pool, struct btree *t, struct btree_node
     item->references++;
     t->count++;
     t->data_bytes += data_length(item);
+    if (p.is_equal && old != nullptr) {
+      *old = node->items[p.at];
+      (*old)->references++;
+    }
     if (p.is_equal)
       drop_item(pool, t, node->items[p.at]);
     else
@@ -297,12 +301,13 @@ static int put_below(struct btree_pool *pool, struct btree *t, struct btree_node
     if (compare(node->items[at + 1], key) <= 0)
       at++;
   }
-  const int result = put_below(pool, t, node->children[at], item);
+  const int result = put_below(pool, t, node->children[at], item, old);
   node->items[at] = node->children[at]->items[0];
   return result;
 }
 
-int btree_put(struct btree_pool *pool, struct btree *t, struct btree_item *item)
+int btree_exchange(struct btree_pool *pool, struct btree *t, struct btree_item *item,
+                   struct btree_item **old)
 {
   if (t->root == nullptr)
     t->root = new_node(pool, 0);
@@ -316,7 +321,12 @@ int btree_put(struct btree_pool *pool, struct btree *t, struct btree_item *item)
     insert_child(root, 0, t->root);
     t->root = root;
   }
-  return put_below(pool, t, t->root, item);
+  return put_below(pool, t, t->root, item, old);
+}
+
+int btree_put(struct btree_pool *pool, struct btree *t, struct btree_item *item)
+{
+  return btree_exchange(pool, t, item, nullptr);
 }
 
 static void drop_child(struct btree_pool *pool, struct btree_node *parent, unsigned at)

@@ -64,6 +64,10 @@ struct btree_item *btree_get(const struct btree *t, struct slice key);
  * Returns 0; or -1 on out of memory, and then the tree has the same items as before. */
 [[nodiscard]] int btree_put(struct btree_pool *pool, struct btree *t, struct btree_item *item);
 
+/* As btree_put. If that replaces an item, `old` gets a reference to it, and otherwise stays as it is. */
+[[nodiscard]] int btree_exchange(struct btree_pool *pool, struct btree *t, struct btree_item *item,
+                                 struct btree_item **old);
+
 /* Removes a key, if the tree has it. Returns as btree_put, since it may have to copy nodes. */
 [[nodiscard]] int btree_remove(struct btree_pool *pool, struct btree *t, struct slice key);
 

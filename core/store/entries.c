@@ -175,8 +175,9 @@ static int split(struct entries *e, size_t at)
 static int put_into(struct entries *e, size_t at, int64_t offset, struct slice value)
 {
   struct entries_block *b = &e->blocks[at];
-  const size_t before = bytes_of(b);
+  const size_t before = bytes_of(b), length = b->text.length;
   const int result = put(b, offset, value);
+  e->text_bytes += b->text.length - length;
   e->size_bytes += bytes_of(b) - before;
   return result;
 }
@@ -186,8 +187,10 @@ static int put_last(struct entries *e, int64_t offset, struct slice value)
   struct entries_block b = {};
   if (e->block_count > 0 && e->blocks[e->block_count - 1].count < ENTRIES_A_BLOCK)
     return put_into(e, e->block_count - 1, offset, value);
-  if (put(&b, offset, value) == 0 && add_block(e, e->block_count, &b) == 0)
+  if (put(&b, offset, value) == 0 && add_block(e, e->block_count, &b) == 0) {
+    e->text_bytes += b.text.length;
     return 0;
+  }
   free_block(&b);
   return -1;
 }
@@ -227,6 +230,28 @@ int entries_insert(struct entries *e, int64_t offset, struct slice value, struct
   return 1;
 }
 
+void entries_remove(struct entries *e, int64_t offset)
+{
+  const size_t at = seek_block(e, offset);
+  struct entries_block *b = &e->blocks[at];
+  const size_t i = seek(b, offset), begin = begin_of(b, i), length = begin_of(b, i + 1) - begin;
+  b->text.length -= length;
+  memmove(b->text.data + begin, b->text.data + begin + length, b->text.length - begin);
+  b->count--;
+  for (size_t later = i; later < b->count; later++) {
+    b->entries[later] = b->entries[later + 1];
+    b->entries[later].begin -= length;
+  }
+  e->text_bytes -= length;
+  if (--e->count == 0) {
+    entries_free(e);
+  } else if (b->count == 0) {
+    e->size_bytes -= bytes_of(b);
+    free_block(b);
+    memmove(b, b + 1, (--e->block_count - at) * sizeof *b);
+  }
+}
+
 void entries_trim(struct entries *e, int64_t start)
 {
   const size_t whole = seek_block(e, start);
@@ -236,11 +261,13 @@ void entries_trim(struct entries *e, int64_t start)
   }
   for (size_t i = 0; i < whole; i++) {
     e->count -= e->blocks[i].count;
+    e->text_bytes -= e->blocks[i].text.length;
     e->size_bytes -= bytes_of(&e->blocks[i]);
     free_block(&e->blocks[i]);
   }
   struct entries_block *first = &e->blocks[whole];
   const size_t count = seek(first, start), before = bytes_of(first);
+  e->text_bytes -= begin_of(first, count);
   drop_first(first, count);
   e->count -= count;
   e->size_bytes -= before - bytes_of(first);

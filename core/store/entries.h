@@ -14,6 +14,7 @@ enum { ENTRIES_A_BLOCK = 512 };
 struct entries {
   size_t count;
   size_t size_bytes; /* the memory in use */
+  size_t text_bytes; /* the length of all entries as JSON */
 
   /* private */
   struct entries_block *blocks; /* no block is empty */
@@ -29,6 +30,9 @@ int64_t entries_last(const struct entries *e);
  * value in `old`. Returns -1 on out of memory, and then the entries are unchanged. */
 [[nodiscard]] int entries_insert(struct entries *e, int64_t offset, struct slice value,
                                  struct slice *old);
+
+/* Removes the entry at an offset, which must have one. */
+void entries_remove(struct entries *e, int64_t offset);
 
 /* Removes the entries below an offset, and frees their memory. */
 void entries_trim(struct entries *e, int64_t start);

@@ -20,6 +20,16 @@ struct key {
   char name[];
 };
 
+/* How to take back one change. */
+struct note {
+  struct key *key;
+  enum log_kind kind;
+  int64_t offset;         /* of the new entry; or the earlier committed or start offset */
+  struct entries trimmed; /* the entries that a new start has removed */
+};
+
+enum { KEY_TEXT_BYTES = 16, KEPT_NOTES_BYTES = 4096 };
+
 struct log {
   struct map keys; /* hash -> the newest key that has it */
   struct key *newest;
@@ -31,6 +41,9 @@ struct log {
   struct log_store *store; /* or NULL */
   size_t offset_count;     /* committed and start offsets */
   uint64_t live_bytes;     /* with a store: see log_live */
+  size_t text_bytes;       /* without one: see log_text_bytes */
+  bool has_notes;          /* whether it is between log_begin and log_end */
+  struct bytes notes;      /* an array of struct note */
 };
 
 struct log *log_new(void)
@@ -42,6 +55,8 @@ void log_free(struct log *l)
 {
   if (l == nullptr)
     return;
+  (void)log_end(l, false);
+  bytes_free(&l->notes);
   for (struct key *k = l->newest, *previous; k != nullptr; k = previous) {
     previous = k->previous;
     entries_free(&k->entries);
@@ -100,6 +115,7 @@ static struct key *need(struct log *l, struct slice name)
   l->newest = k;
   l->key_count++;
   l->bytes += sizeof *k + name.length;
+  l->text_bytes += KEY_TEXT_BYTES + name.length;
   return k;
 }
 
@@ -115,6 +131,7 @@ static void forget_if_blank(struct log *l, struct key *k)
   l->newest = k->previous;
   l->key_count--;
   l->bytes -= sizeof *k + k->length;
+  l->text_bytes -= KEY_TEXT_BYTES + k->length;
   free(k);
 }
 
@@ -144,9 +161,10 @@ static int64_t last_of(const struct key *k)
 static int add_entry(struct log *l, struct key *k, int64_t offset, struct slice value)
 {
   struct slice old;
-  const size_t before = k->entries.size_bytes;
+  const size_t before = k->entries.size_bytes, length = k->entries.text_bytes;
   const int result = entries_insert(&k->entries, offset, value, &old);
   l->bytes += k->entries.size_bytes - before;
+  l->text_bytes += k->entries.text_bytes - length;
   if (result == 0)
     return slice_equal(old, value) ? 0 : LOG_CONFLICT;
   return result < 0 ? LOG_NO_MEMORY : 1;
@@ -184,7 +202,9 @@ static void trim(struct log *l, struct key *k, int64_t start)
 {
   l->bytes -= k->entries.size_bytes + k->places.size_bytes;
   l->total -= count_of(k);
+  l->text_bytes -= k->entries.text_bytes;
   entries_trim(&k->entries, start);
+  l->text_bytes += k->entries.text_bytes;
   const size_t places = k->places.count;
   const uint64_t value_bytes = places_trim(&k->places, start);
   k->value_bytes -= value_bytes;
@@ -220,6 +240,37 @@ ALWAYS_INLINE int apply(struct log *l, struct key *k, const struct log_record *r
   return result;
 }
 
+/* Prepares the note of a change, and the room for it. Returns 0, or -1 on out of memory. */
+static int prepare_note(struct log *l, struct key *k, const struct log_record *r, struct note *note)
+{
+  *note = (struct note){k, r->kind, r->offset, {}};
+  if (r->kind != LOG_ENTRY)
+    note->offset = r->kind == LOG_COMMIT ? k->committed : k->start;
+  struct slice same;
+  for (struct entries_range one = {};
+       r->kind == LOG_START && (one = entries_find(&k->entries, one.next, r->offset, 1)).count > 0;)
+    if (entries_insert(&note->trimmed, one.next - 1, entries_value(one), &same) < 0)
+      return -1;
+  return bytes_reserve(&l->notes, sizeof *note);
+}
+
+/* As apply, with a note. */
+static int apply_with_note(struct log *l, struct key *k, const struct log_record *r)
+{
+  struct note note;
+  struct place *no_place;
+  int result = LOG_NO_MEMORY;
+  if (prepare_note(l, k, r, &note) == 0)
+    result = apply(l, k, r, &no_place);
+  else
+    forget_if_blank(l, k);
+  if (result == 1)
+    (void)bytes_append(&l->notes, &note, sizeof note);
+  else
+    entries_free(&note.trimmed);
+  return result;
+}
+
 /* As apply, and in the store too. */
 ALWAYS_INLINE int change(struct log *l, struct key *k, enum log_kind kind, int64_t offset,
                          struct slice value)
@@ -230,7 +281,7 @@ ALWAYS_INLINE int change(struct log *l, struct key *k, enum log_kind kind, int64
     return LOG_NO_MEMORY;
   }
   const struct log_record r = {kind, offset, name_of(k), value};
-  const int result = apply(l, k, &r, &place);
+  const int result = l->has_notes ? apply_with_note(l, k, &r) : apply(l, k, &r, &place);
   if (result == 1 && l->store != nullptr)
     l->store->write(l->store, &r, place);
   if (result == 1 && l->changed != nullptr)
@@ -280,6 +331,55 @@ void log_watch(struct log *l, void (*changed)(void *ctx), void *ctx)
 {
   l->changed = changed;
   l->ctx = ctx;
+}
+
+/* --- going back ----------------------------------------------------------------------- */
+
+void log_begin(struct log *l)
+{
+  l->has_notes = true;
+}
+
+static void remove_entry(struct log *l, struct key *k, int64_t offset)
+{
+  const struct entries before = k->entries;
+  entries_remove(&k->entries, offset);
+  l->bytes -= before.size_bytes - k->entries.size_bytes;
+  l->text_bytes -= before.text_bytes - k->entries.text_bytes;
+  l->total--;
+}
+
+static int take_back(struct log *l, const struct note *note)
+{
+  struct key *k = note->key;
+  if (note->kind == LOG_ENTRY)
+    remove_entry(l, k, note->offset);
+  else if (note->kind == LOG_COMMIT)
+    k->committed = note->offset;
+  else
+    k->start = note->offset;
+  for (struct entries_range one = {};
+       (one = entries_find(&note->trimmed, one.next, INT64_MAX, 1)).count > 0; l->total++)
+    if (add_entry(l, k, one.next - 1, entries_value(one)) < 0)
+      return -1;
+  forget_if_blank(l, k); /* the notes go backwards, so a key that they have made is the newest */
+  return 0;
+}
+
+int log_end(struct log *l, bool is_undone)
+{
+  int result = 0;
+  while (l->notes.length > 0) {
+    struct note note;
+    l->notes.length -= sizeof note;
+    memcpy(&note, l->notes.data + l->notes.length, sizeof note);
+    if (is_undone && result == 0)
+      result = take_back(l, &note);
+    entries_free(&note.trimmed);
+  }
+  bytes_trim(&l->notes, KEPT_NOTES_BYTES);
+  l->has_notes = false;
+  return result;
 }
 
 /* --- values outside of memory --------------------------------------------------------- */
@@ -440,8 +540,13 @@ int log_read(const struct log *l, struct slice key, struct log_query query, stru
   return 0;
 }
 
+size_t log_text_bytes(const struct log *l)
+{
+  return l->text_bytes;
+}
+
 size_t log_bytes(const struct log *l)
 {
   enum { SLOT_BYTES = sizeof(uint64_t) + sizeof(void *) }; /* of the map */
-  return sizeof *l + l->keys.capacity * SLOT_BYTES + l->bytes;
+  return sizeof *l + l->keys.capacity * SLOT_BYTES + l->bytes + l->notes.capacity;
 }

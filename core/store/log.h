@@ -64,6 +64,15 @@ int64_t log_trim(struct log *l, struct slice key, int64_t start);
 /* Registers a function to call after each change. It is not called if nothing has changed. */
 void log_watch(struct log *l, void (*changed)(void *ctx), void *ctx);
 
+/* --- going back, for logs without a store --------------------------------------- */
+
+/* Begins to remember the changes. A trim then copies the entries that it removes. */
+void log_begin(struct log *l);
+
+/* Stops that, and takes those changes back if `is_undone`. Returns 0; or -1 on out of memory, and
+ * then some trimmed entries are lost. */
+[[nodiscard]] int log_end(struct log *l, bool is_undone);
+
 /* --- values outside of memory --------------------------------------------------- */
 
 struct log_store {
@@ -136,6 +145,9 @@ int log_read(const struct log *l, struct slice key, struct log_query query, stru
 /* The number of keys, and all of them in byte order, valid until log_free. */
 size_t log_key_count(const struct log *l);
 void log_keys(const struct log *l, struct slice *out);
+
+/* About the length of all keys and entries as JSON, without a store. O(1). */
+size_t log_text_bytes(const struct log *l);
 
 /* The memory in use. O(1). */
 size_t log_bytes(const struct log *l);

@@ -33,7 +33,7 @@ static size_t entries_bytes(unsigned bits)
   return limit(bits) * sizeof(struct entry);
 }
 
-/* Doubles the table, or makes the first one. */
+/* Gives the table another size, or makes the first one. */
 static int resize(struct seen *s, unsigned bits)
 {
   if (bits > LAST_BITS)
@@ -53,7 +53,7 @@ static int resize(struct seen *s, unsigned bits)
   }
   s->entries = entries;
   size_t mask = ((size_t)1 << bits) - 1;
-  for (size_t old = 0; s->slots != nullptr && old <= mask / 2; old++) {
+  for (size_t old = 0; s->slots != nullptr && old < (size_t)1 << s->bits; old++) {
     if (s->slots[old] == 0)
       continue;
     size_t i = seen_home(s->slots[old], bits);
@@ -166,6 +166,38 @@ static int insert(struct seen *s, size_t i, const struct value *v)
   if (s->sums != nullptr)
     seen_add_to_sum(s->sums, v->hash);
   return 1;
+}
+
+/* Removes the newest value. The later slots of its run move up, so that searches still find them. */
+static void pop(struct seen *s)
+{
+  const struct entry last = s->entries[--s->count];
+  const size_t mask = ((size_t)1 << s->bits) - 1;
+  size_t hole = seen_home(last.hash, s->bits);
+  while ((s->slots[hole] & NUMBER_MASK) != s->count + 1)
+    hole = (hole + 1) & mask;
+  for (size_t i = (hole + 1) & mask; s->slots[i] != 0; i = (i + 1) & mask)
+    if (((i - seen_home(s->slots[i], s->bits)) & mask) >= ((i - hole) & mask)) {
+      s->slots[hole] = s->slots[i];
+      hole = i;
+    }
+  s->slots[hole] = 0;
+  s->text.length = last.start;
+  if (s->sums != nullptr)
+    seen_take_from_sum(s->sums, last.hash);
+}
+
+void seen_truncate(struct seen *s, size_t count)
+{
+  while (s->count > count)
+    pop(s);
+  unsigned bits = s->bits; /* an endless loop may have made the set far too large */
+  while (bits > FIRST_BITS && s->count < limit(bits) / 4)
+    bits--;
+  if (bits < s->bits)
+    (void)resize(s, bits);
+  if (s->text.capacity / 4 > s->text.length)
+    bytes_shrink(&s->text, 2 * s->text.length);
 }
 
 int seen_add_int(struct seen *s, int64_t value)

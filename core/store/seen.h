@@ -29,6 +29,9 @@ size_t seen_bytes(const struct seen *s);
 [[nodiscard]] int seen_add_int(struct seen *s, int64_t value);
 [[nodiscard]] int seen_add_text(struct seen *s, struct slice text);
 
+/* Removes the newest values, so that `count` remain. No summary may include the removed ones. */
+void seen_truncate(struct seen *s, size_t count);
+
 /* Whether the set has the value: 1 or 0. */
 int seen_has_int(const struct seen *s, int64_t value);
 int seen_has_text(const struct seen *s, struct slice text);

@@ -42,6 +42,11 @@ static inline void seen_add_to_sum(uint64_t *sums, uint64_t hash)
   sums[hash >> (64 - BUCKET_BITS)] += hash << 1 | 1;
 }
 
+static inline void seen_take_from_sum(uint64_t *sums, uint64_t hash)
+{
+  sums[hash >> (64 - BUCKET_BITS)] -= hash << 1 | 1;
+}
+
 static inline void seen_add_up(const struct seen *s, uint64_t *sums)
 {
   for (size_t i = 0; i < s->count; i++)

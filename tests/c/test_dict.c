@@ -86,3 +86,34 @@ TEST_WITH(a_change_that_lacks_memory_leaves_the_items_alone, struct fixture *f)
   assert_string_equal(why, "out of memory");
   btree_clear(&f->pool, &copy);
 }
+
+/* Makes some changes of which the first few are noted, while a copy of the trees covers the rest. */
+static void change(struct dict *d, int count, bool clears)
+{
+  for (int i = 0; i < count; i++) {
+    const struct slice key = {&"abcdefg"[i % 7], 1};
+    assert_int_equal(i % 3 == 0 ? dict_remove(d, key) : dict_set(d, key, SLICE("9")), 0);
+  }
+  if (clears)
+    dict_clear(d);
+  assert_int_equal(dict_set(d, SLICE("z"), SLICE("9")), 0);
+}
+
+TEST_WITH(an_undo_restores_the_items_and_the_changes, struct fixture *f)
+{
+  struct dict *d = &f->dict;
+  struct dict_history history;
+  assert_null(dict_load_piece(d, SLICE("[[\"a\",1],[\"b\",2]]")));
+  assert_int_equal(dict_set(d, SLICE("c"), SLICE("3")), 0);
+  for (int round = 0; round < 6 * DICT_NOTES; round++) {
+    dict_begin(d, &history);
+    change(d, round / 2, round % 2);
+    assert_int_equal(dict_end(d, true), 0);
+    assert_slice(piece_of(f, &d->items, SIZE_MAX), "[[\"a\",1],[\"b\",2],[\"c\",3]]");
+    assert_slice(piece_of(f, &d->changed, SIZE_MAX), "[[\"c\",3]]");
+  }
+  dict_begin(d, &history);
+  change(d, 5, true);
+  assert_int_equal(dict_end(d, false), 0);
+  assert_slice(piece_of(f, &d->items, SIZE_MAX), "[[\"z\",9]]");
+}

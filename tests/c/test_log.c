@@ -312,3 +312,29 @@ TEST(behaves_like_an_array)
   }
   assert_true(failures > 1000);
 }
+
+TEST(an_undo_restores_entries_offsets_and_keys)
+{
+  struct log *l = log_new();
+  for (int64_t offset = 0; offset < 4000; offset += 2)
+    assert_int_equal(insert(l, "a", offset, "1"), 1);
+  const size_t text_bytes = log_text_bytes(l);
+  log_begin(l);
+  for (int64_t offset = 1; offset < 6000; offset += 2)
+    assert_int_equal(insert(l, "a", offset, "22"), 1);
+  assert_int_equal(append(l, "b", "3"), 0);
+  assert_int_equal(log_trim(l, SLICE("a"), 1501), 1501);
+  assert_int_equal(log_commit(l, SLICE("a"), 7), 7);
+  assert_int_equal(log_trim(l, SLICE("c"), 1), 1);
+  assert_int_equal(log_trim(l, SLICE("a"), 9000), 9000);
+  assert_int_equal(log_end(l, true), 0);
+  const struct log_key a = log_key(l, SLICE("a"));
+  assert_true(a.count == 2000 && a.last == 3998 && a.start == 0 && a.committed == -1);
+  assert_true(log_key_count(l) == 1 && log_total(l) == 2000 && log_text_bytes(l) == text_bytes);
+  assert_read(l, "a", 1497, 1503, 9, "[1498,1],[1500,1],[1502,1]", 3, 1503);
+  log_begin(l);
+  assert_int_equal(log_trim(l, SLICE("a"), 3998), 3998);
+  assert_int_equal(log_end(l, false), 0);
+  assert_read(l, "a", 0, INT64_MAX, 9, "[3998,1]", 1, 3999);
+  log_free(l);
+}

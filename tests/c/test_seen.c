@@ -191,7 +191,7 @@ static size_t random_value(struct rng *r, char *text, size_t size)
 static void model(uint64_t seed)
 {
   enum { STEPS = 3000 };
-  char (*list)[80] = malloc(STEPS * sizeof *list);
+  char(*list)[80] = malloc(STEPS * sizeof *list);
   assert_non_null(list);
   struct bytes joined = {0};
   size_t starts[STEPS];
@@ -306,4 +306,25 @@ TEST(difference_is_what_lies_in_differing_buckets)
   assert_int_equal(total + out.length, 0);
   bytes_free(&out);
   seen_free(s);
+}
+
+TEST(a_truncated_set_is_as_it_was)
+{
+  for (int64_t count = 0; count < 3000; count = 3 * count + 1) {
+    struct seen *s = seen_new();
+    uint64_t before[16], after[16];
+    for (int64_t i = 0; i < count; i++)
+      assert_int_equal(seen_add_int(s, i), 1);
+    seen_digest(s, 16, before);
+    const size_t bytes = seen_bytes(s);
+    for (int64_t i = count; i < 20000; i++)
+      assert_int_equal(seen_add_int(s, i), 1);
+    seen_truncate(s, (size_t)count);
+    seen_digest(s, 16, after);
+    assert_memory_equal(before, after, sizeof before);
+    assert_true(seen_bytes(s) < 4 * bytes + 4096);
+    for (int64_t i = 0; i < 20000; i++)
+      assert_int_equal(seen_add_int(s, i), i >= count);
+    seen_free(s);
+  }
 }
