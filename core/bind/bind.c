@@ -1,6 +1,7 @@
 #include "bind/bind.h"
 
 #include "node/tasks/task_data.h"
+#include "script/frames.h"
 #include "script/slips.h"
 
 /* The index of a type's methods in its metatable. A type may replace its __index by a function. */
@@ -143,6 +144,18 @@ void bind_check_intake(lua_State *L, const char *check, int argument, struct sli
   lua_pushvalue(L, argument);
   lua_call(L, 1, 0);
   lua_pop(L, 1);
+}
+
+/* A function in C, such as that of `ipairs`, acts for its caller. */
+void bind_check_loaded(lua_State *L)
+{
+  if (node_of(L)->id.length > 0)
+    return;
+  const lua_Debug caller = frames_line(L);
+  if (caller.currentline < 0 || !frames_is_scripts(&caller))
+    return;
+  lua_pushfstring(L, "%s:%d: %s", caller.short_src, caller.currentline, BIND_EARLY_READ);
+  (void)lua_error(L);
 }
 
 int64_t bind_check_duration_us(lua_State *L, int argument)

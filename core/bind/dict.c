@@ -10,6 +10,7 @@
 #include "node/disk/gate.h"
 #include "node/disk/reserve.h"
 #include "node/intake.h"
+#include "node/tasks/undo.h"
 #include "wire/json_read.h"
 #include "wire/json_write.h"
 
@@ -17,6 +18,13 @@
 #define READER_TYPE "hearsay.dict_core.reader"
 
 enum { KEPT_BUFFER_BYTES = 64 << 10, SWEEP_BYTES = 4 << 10 };
+
+/* The userdata. */
+struct items {
+  struct dict dict; /* must be first */
+  struct undo_object undo;
+  struct dict_history *history; /* null unless the dict is kept; the registry holds it */
+};
 
 static struct dict *check(lua_State *L)
 {
@@ -89,6 +97,22 @@ static int length(lua_State *L)
 
 /* --- changing --------------------------------------------------------------- */
 
+/* Call this right before a change. Raises as undo_note_change. */
+static void note_change(lua_State *L, struct dict *d)
+{
+  struct items *items = (struct items *)d;
+  enum { SCRIPT_LEVEL = 2 }; /* above the method in dict.lua */
+  if (undo_note_object(L, &items->undo, SCRIPT_LEVEL))
+    dict_begin(d, items->history);
+}
+
+static int end_undo(lua_State *L, struct undo_object *self, bool is_undone)
+{
+  struct items *items = (void *)((char *)self - offsetof(struct items, undo));
+  (void)L;
+  return dict_end(&items->dict, is_undone);
+}
+
 /* Whether the library's messages could not carry a value: see hearsay.internal.intake. */
 static bool is_too_deep(lua_State *L, struct slice text)
 {
@@ -125,6 +149,7 @@ static int store_value(lua_State *L, struct dict *d, struct slice key, struct er
   if (d->notes_changes && is_too_deep(L, text))
     return error_set(e, "nested too deeply");
   state_sweep(L, SWEEP_BYTES + key.length + text.length); /* so garbage makes room for the item */
+  note_change(L, d);
   result = dict_set(d, key, text);
   bytes_trim(buffer, KEPT_BUFFER_BYTES);
   check_memory(L, result);
@@ -135,7 +160,8 @@ static void remove_key(lua_State *L, struct dict *d, struct slice key)
 {
   if (d->notes_changes)
     intake_check_removal(L, RESERVE_REMOVAL_BYTES);
-  task_note_effect(node_of(L));
+  if (btree_get(&d->items, key) != nullptr)
+    note_change(L, d);
   check_memory(L, dict_remove(d, key));
   state_sweep(L, SWEEP_BYTES);
 }
@@ -163,10 +189,22 @@ static int set(lua_State *L)
   return 0;
 }
 
-/* items:clear(), which tells the store nothing. It is also the finalizer. */
+static int collect(lua_State *L)
+{
+  struct dict *d = check(L);
+  if (d->history != nullptr) /* the node ends before a commit */
+    (void)dict_end(d, false);
+  dict_clear(d);
+  state_sweep(L, SWEEP_BYTES);
+  return 0;
+}
+
+/* items:clear(), which tells the store nothing. */
 static int clear(lua_State *L)
 {
-  dict_clear(check(L));
+  struct dict *d = check(L);
+  note_change(L, d);
+  dict_clear(d);
   state_sweep(L, SWEEP_BYTES);
   return 0;
 }
@@ -283,6 +321,17 @@ static int parts(lua_State *L)
 
 /* --- for the store ---------------------------------------------------------- */
 
+/* items:allow_undo(): says that durable.keep has the dict, with or without a disk. */
+static int allow_undo(lua_State *L)
+{
+  struct items *items = (struct items *)check(L);
+  bind_check_node(L);
+  items->history = lua_newuserdatauv(L, sizeof *items->history, 0);
+  (void)luaL_ref(L, LUA_REGISTRYINDEX);
+  undo_keep(L, &items->undo, end_undo);
+  return 0;
+}
+
 /* items:keep(): from now on, `set` notes its keys, and makes messages wait for the store. */
 static int keep(lua_State *L)
 {
@@ -350,15 +399,17 @@ static int load(lua_State *L)
 
 static int new_items(lua_State *L)
 {
-  struct dict *d = lua_newuserdatauv(L, sizeof *d, 0);
-  *d = (struct dict){.pool = &state_data(L)->dicts.pool};
+  struct items *items = lua_newuserdatauv(L, sizeof *items, 0);
+  *items =
+    (struct items){.dict.pool = &state_data(L)->dicts.pool, .undo.maker = undo_maker(node_of(L))};
   luaL_setmetatable(L, ITEMS_TYPE);
   return 1;
 }
 
 int bind_dict(lua_State *L)
 {
-  static const luaL_Reg methods[] = {{"clear", clear},
+  static const luaL_Reg methods[] = {{"allow_undo", allow_undo},
+                                     {"clear", clear},
                                      {"forget_changes", forget_changes},
                                      {"get", get},
                                      {"has_changes", has_changes},
@@ -370,7 +421,7 @@ int bind_dict(lua_State *L)
                                      {"scan", scan},
                                      {"set", set},
                                      {nullptr, nullptr}};
-  static const luaL_Reg meta[] = {{"__gc", clear}, {"__len", length}, {nullptr, nullptr}};
+  static const luaL_Reg meta[] = {{"__gc", collect}, {"__len", length}, {nullptr, nullptr}};
   static const luaL_Reg reader_methods[] = {{nullptr, nullptr}};
   static const luaL_Reg reader_meta[] = {
     {"__close", close_reader}, {"__gc", close_reader}, {nullptr, nullptr}};

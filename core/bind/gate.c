@@ -6,6 +6,7 @@
 #include "node/disk/durable.h"
 #include "node/disk/reserve.h"
 #include "node/intake.h"
+#include "node/tasks/undo.h"
 
 /* open(logs, commit, look): see gate_store_open. */
 static int open_store(lua_State *L)
@@ -34,6 +35,14 @@ static int change(lua_State *L)
   return 0;
 }
 
+/* count(): as `change`, for a counter. See intake_check_count. */
+static int count(lua_State *L)
+{
+  intake_check_count(L);
+  gate_store_change(node_of(L));
+  return 0;
+}
+
 /* news(): see gate_store_news. */
 static int news(lua_State *L)
 {
@@ -44,22 +53,34 @@ static int news(lua_State *L)
 /* committed(has_own_change): see gate_store_committed. */
 static int committed(lua_State *L)
 {
+  task_note_effect(node_of(L));
+  undo_end(L, false);
   if (node_of(L)->gate.store.log != nullptr)
     gate_store_committed(node_of(L), lua_toboolean(L, 1));
   return 0;
 }
 
-/* admit_removal(): see intake_check_removal. */
-static int admit_removal(lua_State *L)
+/* revert(): says that the script's own classes have gone back to the last commit. */
+static int revert(lua_State *L)
 {
-  intake_check_removal(L, RESERVE_REMOVAL_BYTES);
+  gate_store_lose(node_of(L));
+  undo_to_commit(L);
   return 0;
 }
 
-/* admit_clear(): the same for the removal of all keys of an object. */
-static int admit_clear(lua_State *L)
+/* remove(): as `change`, for a removal. See intake_check_removal. */
+static int remove_some(lua_State *L)
+{
+  intake_check_removal(L, RESERVE_REMOVAL_BYTES);
+  gate_store_change(node_of(L));
+  return 0;
+}
+
+/* clear(): the same for the removal of all keys of an object. */
+static int clear(lua_State *L)
 {
   intake_check_removal(L, RESERVE_CLEAR_BYTES);
+  gate_store_change(node_of(L));
   return 0;
 }
 
@@ -146,12 +167,12 @@ static int rewrite(lua_State *L)
 int bind_gate(lua_State *L)
 {
   static const luaL_Reg functions[] = {{"add_opaque", add_opaque},
-                                       {"admit_clear", admit_clear},
-                                       {"admit_removal", admit_removal},
                                        {"await_load", bind_await_load},
                                        {"can_compact", can_compact},
                                        {"change", change},
+                                       {"clear", clear},
                                        {"committed", committed},
+                                       {"count", count},
                                        {"has_room", has_room},
                                        {"hold_writes", hold_writes},
                                        {"is_tight", is_tight},
@@ -161,7 +182,10 @@ int bind_gate(lua_State *L)
                                        {"news", news},
                                        {"note_waste", note_waste},
                                        {"open", open_store},
+                                       {"pin_set", bind_pin_set},
                                        {"release_writes", release_writes},
+                                       {"remove", remove_some},
+                                       {"revert", revert},
                                        {"rewrite", rewrite},
                                        {nullptr, nullptr}};
   luaL_newlib(L, functions);

@@ -18,6 +18,7 @@
 #include "node/tasks/task.h"
 #include "node/tasks/task_errors.h"
 #include "node/tasks/timer.h"
+#include "node/tasks/undo.h"
 #include "script/require.h"
 #include "script/shared.h"
 #include "script/state_data.h"
@@ -59,6 +60,13 @@ static int halt(lua_State *L)
 {
   node_of(L)->has_halted = true;
   node_of(L)->must_end = lua_toboolean(L, 1);
+  return 0;
+}
+
+/* hold_timers(seconds): lets no timer fire for so long from now. 0 ends an earlier hold. */
+static int hold_timers(lua_State *L)
+{
+  node_of(L)->timers_from_us = node_of(L)->now_us + bind_check_duration_us(L, 1);
   return 0;
 }
 
@@ -172,6 +180,82 @@ static int memory_refusal(lua_State *L)
 static int note_effect(lua_State *L)
 {
   task_note_effect(node_of(L));
+  return 0;
+}
+
+/* exempt(): lets the running task add data even to a full node. */
+static int exempt(lua_State *L)
+{
+  if (node_of(L)->current != nullptr)
+    node_of(L)->current->may_add_data = true;
+  return 0;
+}
+
+/* open_undo(is_own_class): says that the script keeps an object. See node/tasks/undo.h. */
+static int open_undo(lua_State *L)
+{
+  node_of(L)->undo.has_own_class |= lua_toboolean(L, 1);
+  undo_open(L);
+  return 0;
+}
+
+/* maker(): the result of undo_maker, or nothing in place of 0. */
+static int maker(lua_State *L)
+{
+  const uint64_t serial = undo_maker(node_of(L));
+  lua_pushinteger(L, (lua_Integer)serial);
+  return serial != 0;
+}
+
+/* note_change(owner): see undo_note_change. `owner` is true for a kept object, and otherwise its
+ * maker, if it has one. */
+static int note_change(lua_State *L)
+{
+  enum { SCRIPT_LEVEL = 3 }; /* above the registry and the object's method */
+  const int type = lua_type(L, 1);
+  struct undo_step *step = &node_of(L)->undo.step;
+  step->is_recording = false;
+  if (type != LUA_TNUMBER || !undo_is_scratch(node_of(L), (uint64_t)lua_tointeger(L, 1)))
+    (void)undo_note_change(L, type == LUA_TBOOLEAN, SCRIPT_LEVEL);
+  lua_pushboolean(L, step->is_recording);
+  return 1;
+}
+
+/* note_undo(table, key) or note_undo(fn, a, b, c): adds a note if the change that is under way needs
+ * one. The first form notes the present value of that field. */
+static int note_undo(lua_State *L)
+{
+  if (!node_of(L)->undo.step.is_recording || node_of(L)->current == nullptr)
+    return 0;
+  if (lua_istable(L, 1)) {
+    lua_pushvalue(L, 2);
+    lua_rawget(L, 1);
+  }
+  lua_settop(L, 4);
+  undo_add_note(L);
+  return 0;
+}
+
+/* aside(fn, ...): calls a function whose work is right whether or not the running step is undone.
+ * Its tasks and timers do not make the step final, and it adds no notes. */
+static int aside(lua_State *L)
+{
+  struct node *n = node_of(L);
+  const struct undo_step step = n->undo.step;
+  const bool may_add_data = n->current != nullptr && n->current->may_add_data;
+  n->undo.step.is_recording = false;
+  lua_call(L, lua_gettop(L) - 1, 1);
+  n->undo.step = step;
+  if (n->current != nullptr)
+    n->current->may_add_data = may_add_data;
+  return 1;
+}
+
+/* set_role(name): see undo_set_role. The name is "apply", "replay" or nil. */
+static int set_role(lua_State *L)
+{
+  static const char *const names[] = {"none", "apply", "replay", nullptr};
+  undo_set_role(L, (enum task_role)luaL_checkoption(L, 1, "none", names));
   return 0;
 }
 
@@ -297,6 +381,7 @@ static int contents(lua_State *L)
 int bind_host(lua_State *L)
 {
   static const luaL_Reg functions[] = {{"abandon_log", bind_abandon_log},
+                                       {"aside", aside},
                                        {"await_postponed", await_postponed},
                                        {"check_memory", check_memory},
                                        {"contents", contents},
@@ -304,6 +389,7 @@ int bind_host(lua_State *L)
                                        {"envelope_id", envelope_id},
                                        {"encodings", encodings},
                                        {"every_from", every_from},
+                                       {"exempt", exempt},
                                        {"find_region", find_region},
                                        {"find_shared", find_shared},
                                        {"first_key", first_key},
@@ -312,19 +398,25 @@ int bind_host(lua_State *L)
                                        {"halt", halt},
                                        {"has_file", has_file},
                                        {"has_opened_log", has_opened_log},
+                                       {"hold_timers", hold_timers},
                                        {"list_files", list_files},
                                        {"is_utf8", is_utf8},
                                        {"load_file", load_file},
+                                       {"maker", maker},
                                        {"memory_refusal", memory_refusal},
                                        {"next_slice", next_slice},
+                                       {"note_change", note_change},
                                        {"note_effect", note_effect},
                                        {"note_failure", note_failure},
+                                       {"note_undo", note_undo},
+                                       {"open_undo", open_undo},
                                        {"pending", pending},
                                        {"refuse", refuse},
                                        {"report_error", task_handle_error},
                                        {"running", running},
                                        {"serve", serve},
                                        {"set_id", set_id},
+                                       {"set_role", set_role},
                                        {"shortages", shortages},
                                        {"spawn_next", spawn_next},
                                        {"upvalue", upvalue},

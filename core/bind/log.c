@@ -14,7 +14,11 @@
 #include "bind/log.h"
 
 #include "bind/log_data.h"
+#include "node/disk/gate.h"
+#include "node/disk/reserve.h"
 #include "node/intake.h"
+#include "node/tasks/undo.h"
+#include "script/frames.h"
 #include "script/lazy.h"
 #include "wire/number.h"
 #include "wire/utf8.h"
@@ -110,6 +114,36 @@ static int64_t changed(lua_State *L, int64_t result)
   return result == LOG_NO_MEMORY ? luaL_error(L, "out of memory") : result;
 }
 
+/* Whether the script itself has called the method. Only a simulated node looks. */
+static bool is_scripts_call(lua_State *L)
+{
+  if (!node_is_checked(node_of(L)))
+    return false;
+  const lua_Debug caller = frames_line(L);
+  return frames_is_scripts(&caller);
+}
+
+/* Call this right before a change of the key at index 2. `offset` is that of a new entry, or -1.
+ * Raises. */
+static void note_change(lua_State *L, int64_t offset)
+{
+  struct logs *l = lua_touserdata(L, 1);
+  if (l->disk != nullptr && (l->disk->is_gated || is_scripts_call(L)))
+    node_of(L)->undo.step.has_log_change = true;
+  if (l->disk != nullptr && !l->disk->is_gated) /* usually the library's own file */
+    task_note_effect(node_of(L));
+  else if (undo_note_object(L, &l->undo, 1))
+    log_begin(logs_check_open(L));
+  if (l->watcher == 0)
+    return;
+  gate_store_change(node_of(L));
+  lua_rawgeti(L, LUA_REGISTRYINDEX, l->watcher);
+  lua_pushvalue(L, 2);
+  if (offset >= 0)
+    lua_pushinteger(L, offset);
+  lua_call(L, offset >= 0 ? 2 : 1, 0);
+}
+
 /* Finds entries of open logs. Their text is valid until the next call of Lua. Raises. */
 static struct entries_range find(lua_State *L, struct slice key, struct log_query query)
 {
@@ -129,10 +163,11 @@ static struct entries_range find(lua_State *L, struct slice key, struct log_quer
 static int append(lua_State *L)
 {
   char digits[NUMBER_INT_MAX];
-  (void)logs_check(L);
+  const struct logs *l = logs_check(L);
   struct slice key = bind_check_slice(L, 2);
   check_new_key(L, key);
   struct slice value = check_value(L, 3, digits);
+  note_change(L, l->watcher != 0 ? log_key(logs_check_open(L), key).last + 1 : -1);
   int64_t offset = changed(L, log_append(logs_check_open(L), key, value));
   if (offset == LOG_FULL) {
     lua_pushnil(L);
@@ -158,6 +193,7 @@ static int insert(lua_State *L)
   int64_t offset = check_offset(L, 3);
   check_new_key(L, key);
   struct slice value = check_value(L, 4, digits);
+  note_change(L, offset);
   int64_t result = changed(L, log_insert(logs_check_open(L), key, offset, value));
   if (result == LOG_CONFLICT) {
     lua_pushnil(L);
@@ -179,9 +215,9 @@ static int commit(lua_State *L)
   int64_t offset = check_offset(L, 3);
   check_new_key(L, key);
   logs_charge(L, l);
-  if (l->disk != nullptr && l->disk->is_gated)
+  if (l->watcher != 0 || (l->disk != nullptr && l->disk->is_gated))
     intake_check_disk(L);
-  task_note_effect(node_of(L));
+  note_change(L, -1);
   lua_pushinteger(L, changed(L, log_commit(logs_check_open(L), key, offset)));
   return 1;
 }
@@ -202,7 +238,9 @@ static int retain(lua_State *L)
     check_new_key(L, key);
     logs_charge(L, l);
   }
-  task_note_effect(node_of(L));
+  if (l->watcher != 0)
+    intake_check_removal(L, RESERVE_REMOVAL_BYTES);
+  note_change(L, -1);
   lua_pushinteger(L, changed(L, log_trim(logs_check_open(L), key, offset)));
   if (logs_bytes(l) < l->charged)
     logs_charge(L, l);
@@ -210,6 +248,21 @@ static int retain(lua_State *L)
 }
 
 /* --- reading ----------------------------------------------------------------- */
+
+/* Like logs_check, for a method whose result would miss the stored entries of a kept log. */
+static struct logs *check_loaded(lua_State *L)
+{
+  struct logs *l = logs_check(L);
+  if (l->undo.is_kept)
+    bind_check_loaded(L);
+  return l;
+}
+
+static struct slice check_key_to_read(lua_State *L)
+{
+  (void)check_loaded(L);
+  return bind_check_slice(L, 2);
+}
 
 static size_t to_size(int64_t limit)
 {
@@ -222,7 +275,7 @@ static struct entries_range find_entries(lua_State *L)
   static const char *const from_text = "expected the offset to read from, an integer from 0";
   static const char *const max_text = "expected how many entries at most, an integer from 0";
   static const char *const bytes_text = "expected how many bytes at most, an integer from 0";
-  struct slice key = check_key(L);
+  struct slice key = check_key_to_read(L);
   int64_t from = check_limit(L, 3, 0, from_text);
   luaL_argcheck(L, from >= 0, 3, from_text);
   int64_t max = check_limit(L, 4, INT64_MAX, max_text);
@@ -285,7 +338,7 @@ static int push_offset(lua_State *L, int64_t offset)
  * @treturn ?integer nil if the key never had entries or a start offset */
 static int last(lua_State *L)
 {
-  const struct slice key = check_key(L);
+  const struct slice key = check_key_to_read(L);
   return push_offset(L, log_key(logs_check_open(L), key).last);
 }
 
@@ -294,7 +347,7 @@ static int last(lua_State *L)
  * @treturn ?integer nil if there is none */
 static int committed(lua_State *L)
 {
-  const struct slice key = check_key(L);
+  const struct slice key = check_key_to_read(L);
   return push_offset(L, log_key(logs_check_open(L), key).committed);
 }
 
@@ -303,7 +356,7 @@ static int committed(lua_State *L)
  * @treturn integer 0 unless retain has set it */
 static int start(lua_State *L)
 {
-  const struct slice key = check_key(L);
+  const struct slice key = check_key_to_read(L);
   return push_offset(L, log_key(logs_check_open(L), key).start);
 }
 
@@ -312,7 +365,7 @@ static int start(lua_State *L)
  * @treturn integer */
 static int count(lua_State *L)
 {
-  const struct slice key = check_key(L);
+  const struct slice key = check_key_to_read(L);
   lua_pushinteger(L, (lua_Integer)log_key(logs_check_open(L), key).count);
   return 1;
 }
@@ -321,7 +374,7 @@ static int count(lua_State *L)
  * @treturn table array of strings */
 static int keys(lua_State *L)
 {
-  const struct log *l = logs_check(L)->log;
+  const struct log *l = check_loaded(L)->log;
   size_t key_count;
   struct slice *names;
   do { /* again if a finalizer has added a key meanwhile */
@@ -342,7 +395,7 @@ static int keys(lua_State *L)
 
 static int length(lua_State *L)
 {
-  lua_pushinteger(L, (lua_Integer)log_total(logs_check(L)->log));
+  lua_pushinteger(L, (lua_Integer)log_total(check_loaded(L)->log));
   return 1;
 }
 

@@ -1,9 +1,9 @@
-/* log.h - the methods and metamethods of log.c, which log_open.c registers. */
+/* log.h - the methods and metamethods of log.c and log_keep.c, which log_open.c registers. */
 #ifndef HEARSAY_BIND_LOG_H
 #define HEARSAY_BIND_LOG_H
 
 #include <lauxlib.h>
 
-extern const luaL_Reg log_methods[], log_meta[];
+extern const luaL_Reg log_methods[], log_meta[], log_keep_methods[];
 
 #endif

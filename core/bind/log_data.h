@@ -1,10 +1,11 @@
 /* log_data.h - the userdata that the files of hearsay.log share. log.c has the methods that change
- * and read logs, and log_open.c makes, opens and closes them. */
+ * and read logs, log_open.c makes, opens and closes them, and log_keep.c serves durable.keep. */
 #ifndef HEARSAY_BIND_LOG_DATA_H
 #define HEARSAY_BIND_LOG_DATA_H
 
 #include "bind/bind.h"
 #include "node/disk/durable.h"
+#include "node/tasks/undo_data.h"
 #include "store/log.h"
 
 #define LOG_TYPE "hearsay.log"
@@ -15,6 +16,8 @@ struct logs {
   size_t charged;
   struct durable *disk; /* NULL where the logs are in memory only */
   struct collection collection;
+  struct undo_object undo;
+  int watcher; /* in the registry: the store's function that hears of each change; or 0 */
 };
 
 /* The logs of a method whose `self` was checked. Any allocation may run a finalizer that closes

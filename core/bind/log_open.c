@@ -3,6 +3,7 @@
 #include "bind/log.h"
 #include "bind/log_data.h"
 #include "node/disk/gate.h"
+#include "node/tasks/undo.h"
 
 #include <string.h>
 
@@ -74,7 +75,8 @@ static bool is_module(lua_State *L, int index)
   return has_new;
 }
 
-/*** Makes empty logs in memory.
+/*** Makes empty logs in memory. To store them together with your other objects, give them to
+ * `durable.keep`.
  * @treturn log */
 static int new_logs(lua_State *L)
 {
@@ -82,7 +84,7 @@ static int new_logs(lua_State *L)
     bind_refuse(L, "log.new", 1, "no name, since these logs are in memory (see log.open)");
   if (lua_istable(L, 1) && !is_module(L, 1))
     bind_refuse(L, "log.new", 1, "no options, since these logs are in memory (see log.open)");
-  (void)push_logs(L, sizeof(struct logs));
+  push_logs(L, sizeof(struct logs))->undo.maker = undo_maker(node_of(L));
   return 1;
 }
 
@@ -120,6 +122,10 @@ static int check_gate_option(lua_State *L)
 
 /*** Opens the logs in a file of this node, or makes the file. A simulated node has a simulated disk.
  * ./node stores the file as DIR/<node id>/<name>, with the folder from --data.
+ *
+ * Choose this for logs that are too large for memory. Such a file has commits of its own, so a crash
+ * can keep an entry without the change of a kept object that belongs to it, and no error undoes an
+ * entry. If a handler changes both, use `durable.keep(name, log.new())` instead.
  *
  * Changes are written at once. The node's *output gate* then holds back all its messages, including
  * replies, until the changes before them are synced. So a kill never undoes a change that anybody
@@ -190,6 +196,9 @@ static int close_if_open(lua_State *L, struct error *e)
 static int close_logs(lua_State *L)
 {
   struct error e;
+  const struct logs *l = bind_check_self(L, LOG_TYPE);
+  if (l->undo.is_kept)
+    return luaL_error(L, "log:close: a log of durable.keep stays open");
   return close_if_open(L, &e) == 0 ? 0 : luaL_error(L, "log:close: %s", e.text);
 }
 
@@ -223,6 +232,7 @@ int bind_log(lua_State *L)
   static const luaL_Reg functions[] = {{"new", new_logs}, {"open", open_logs}, {nullptr, nullptr}};
   bind_new_type(L, LOG_TYPE, meta, methods);
   bind_extend_type(L, LOG_TYPE, log_meta, log_methods);
+  bind_extend_type(L, LOG_TYPE, nullptr, log_keep_methods);
   bind_restrict_type(L, LOG_TYPE);
   luaL_newlib(L, functions);
   return 1;

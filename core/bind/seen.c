@@ -18,7 +18,7 @@
 #include "bind/bind.h"
 #include "node/disk/gate.h"
 #include "node/intake.h"
-#include "script/frames.h"
+#include "node/tasks/undo.h"
 #include "script/lazy.h"
 
 #define SEEN_TYPE "hearsay.seen"
@@ -27,10 +27,13 @@ struct set {
   struct value_splice splice; /* must be first: a set can be part of a message */
   struct seen *seen;          /* NULL: it was collected */
   size_t charged;
-  bool is_kept;     /* by the store of hearsay.durable */
+  bool is_stored;   /* by the store of hearsay.durable */
+  bool is_pinned;   /* see bind_pin_set */
   bool is_gated;    /* messages wait for the values that the script adds */
-  bool awaits_load; /* it is kept, and the node may not have had its init */
+  bool awaits_load; /* it is loaded at init */
   struct collection collection;
+  struct undo_object undo;
+  size_t count_before; /* the count to which an undo goes back */
 };
 
 static struct set *check(lua_State *L)
@@ -40,26 +43,12 @@ static struct set *check(lua_State *L)
   return s;
 }
 
-static const char early_read[] = "this object is loaded at init, so read it in node.on_init";
-
-/* Only the main part reads too early. A function in C, such as that of `ipairs`, acts for its
- * caller. */
-static void refuse_early_read(lua_State *L, struct set *s)
-{
-  s->awaits_load = node_of(L)->id.length == 0;
-  const lua_Debug caller = frames_line(L);
-  if (!s->awaits_load || caller.currentline < 0 || !frames_is_scripts(&caller))
-    return;
-  lua_pushfstring(L, "%s:%d: %s", caller.short_src, caller.currentline, early_read);
-  (void)lua_error(L);
-}
-
 /* Like `check`, for a method whose result would miss the stored values. */
 static struct set *check_loaded(lua_State *L)
 {
   struct set *s = check(L);
   if (s->awaits_load)
-    refuse_early_read(L, s);
+    bind_check_loaded(L);
   return s;
 }
 
@@ -74,7 +63,7 @@ static const char *items(const struct value_splice *self, lua_State *L, struct s
 {
   const struct set *s = (const struct set *)self;
   *text = s->seen == nullptr ? SLICE("") : seen_since(s->seen, 0);
-  return s->awaits_load && node_of(L)->id.length == 0 ? early_read : nullptr;
+  return s->awaits_load && node_of(L)->id.length == 0 ? BIND_EARLY_READ : nullptr;
 }
 
 /* Pushes and returns the canonical text of a value. Raises if it cannot be encoded. */
@@ -110,9 +99,39 @@ static int add_value(lua_State *L, const struct set *s, int index, bool checks_i
   return result >= 0 ? result : luaL_error(L, "out of memory");
 }
 
-/* A set that is not gated also takes values from peers. But no peer has stored that of a client. */
-static void tell_store(lua_State *L, const struct set *s, bool is_own)
+/* Raises if the running task may not add values. A read may fill a set of its own, even in a full
+ * memory. */
+static void check_change(lua_State *L, const struct set *s)
 {
+  if (s->undo.is_kept)
+    undo_check_role(L);
+  if (!undo_is_scratch(node_of(L), s->undo.maker))
+    intake_check(L);
+}
+
+static int end_undo(lua_State *L, struct undo_object *self, bool is_undone)
+{
+  struct set *s = (void *)((char *)self - offsetof(struct set, undo));
+  if (!is_undone)
+    return 0;
+  seen_truncate(s->seen, s->count_before);
+  state_discharge(L, &s->charged, seen_bytes(s->seen));
+  return 0;
+}
+
+/* Call this after the first new value of a call. The values of peers are never undone, since a peer
+ * sends them only once. */
+static void note_value(lua_State *L, struct set *s, bool is_own)
+{
+  if (!is_own)
+    task_note_effect(node_of(L));
+  else if (s->is_pinned)
+    (void)undo_note_change(L, false, 1);
+  else if (undo_note_object(L, &s->undo, 1))
+    s->count_before = seen_count(s->seen) - 1;
+  if (!s->is_stored)
+    return;
+  /* A set that is not gated also takes values from peers. But no peer has stored that of a client. */
   if (is_own && (s->is_gated || task_serves_client(node_of(L))))
     gate_store_change(node_of(L));
   else
@@ -128,10 +147,10 @@ static int add(lua_State *L)
 {
   struct set *s = check(L);
   charge(L, s);
-  intake_check(L);
+  check_change(L, s);
   const int is_new = add_value(L, s, 2, true);
-  if (is_new && s->is_kept)
-    tell_store(L, s, true);
+  if (is_new)
+    note_value(L, s, true);
   lua_pushboolean(L, is_new);
   return 1;
 }
@@ -140,7 +159,7 @@ int bind_keep_set(lua_State *L)
 {
   (void)bind_check_seen(L, 1);
   struct set *s = lua_touserdata(L, 1);
-  s->is_kept = true;
+  s->is_stored = true;
   s->is_gated = lua_toboolean(L, 2);
   return 0;
 }
@@ -186,8 +205,8 @@ static lua_Integer add_all(lua_State *L, struct set *s, int list, bool is_own)
     lua_istable(L, list) ? lua_rawgeti : lua_geti;
   for (lua_Integer i = 1; get_item(L, list, i) != LUA_TNIL; i++) {
     if (add_value(L, s, top + 1, false)) {
-      if (count++ == 0 && s->is_kept)
-        tell_store(L, s, is_own);
+      if (count++ == 0)
+        note_value(L, s, is_own);
       charge(L, s);
     }
     lua_settop(L, top);
@@ -199,7 +218,7 @@ static lua_Integer add_all(lua_State *L, struct set *s, int list, bool is_own)
 static int merge_as(lua_State *L, bool is_own)
 {
   struct set *s = lua_touserdata(L, 1);
-  intake_check(L);
+  check_change(L, s);
   lua_pushinteger(L, add_all(L, s, 2, is_own));
   return 1;
 }
@@ -224,6 +243,21 @@ static int form(lua_State *L)
   lua_insert(L, 1);
   lua_call(L, 2, 1);
   return 1;
+}
+
+/* set["hearsay.keep"](set): the same. */
+static int keep(lua_State *L)
+{
+  bind_check_node(L);
+  undo_keep(L, &check(L)->undo, end_undo);
+  return 0;
+}
+
+int bind_pin_set(lua_State *L)
+{
+  (void)bind_check_seen(L, 1);
+  ((struct set *)lua_touserdata(L, 1))->is_pinned = true;
+  return 0;
 }
 
 int bind_await_load(lua_State *L)
@@ -450,7 +484,7 @@ static int new_set(lua_State *L)
   s->seen = seen_new();
   if (s->seen == nullptr)
     return luaL_error(L, "out of memory");
-  task_note_effect(node_of(L)); /* a read may fill a set of its own, even in a full memory */
+  s->undo.maker = undo_maker(node_of(L));
   if (node_of(L) != nullptr)
     collection_add(&node_of(L)->collections, &s->collection);
   charge(L, s);
@@ -464,7 +498,7 @@ int bind_seen(lua_State *L)
   static const luaL_Reg methods[] = {
     {"add", add},           {"difference", difference}, {"digest", digest}, {"has", has},
     {"merge", merge},       {"since", since},           {"values", values}, {"version", version},
-    {"hearsay.form", form}, {nullptr, nullptr}};
+    {"hearsay.form", form}, {"hearsay.keep", keep},     {nullptr, nullptr}};
   static const luaL_Reg meta[] = {
     {"__len", length},    {"__newindex", refuse_change},
     {"__pairs", iterate}, {"__tostring", to_string},

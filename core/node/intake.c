@@ -50,7 +50,8 @@ bool intake_is_full(struct node *n)
 
 static bool is_clients_request(const struct node *n, const struct task *t)
 {
-  return task_serves_client(n) && t->message.msg_id.is_there && !t->is_retried;
+  return task_serves_client(n) && t->message.msg_id.is_there && !t->is_retried &&
+         t->role != ROLE_APPLY;
 }
 
 static void push_unavailable(lua_State *L, const char *why)
@@ -100,6 +101,8 @@ static void refuse(lua_State *L, struct task *t)
     return;
   }
   t->may_add_data = 0;
+  lua_pushboolean(L, true);
+  lua_setfield(L, -2, "is_refusal"); /* as codes.refuse does */
   (void)lua_error(L);
 }
 
@@ -134,7 +137,15 @@ void intake_check_removal(lua_State *L, uint64_t min_room_bytes)
 {
   if (depends_on_disk(node_of(L)))
     check_disk(L, reserve_has_room(node_of(L), min_room_bytes));
-  task_note_effect(node_of(L));
+  node_of(L)->undo.step.has_removal = true;
+}
+
+void intake_check_count(lua_State *L)
+{
+  if (node_of(L)->undo.step.has_removal)
+    intake_check_removal(L, RESERVE_REMOVAL_BYTES);
+  else
+    intake_check_disk(L);
 }
 
 void intake_check(lua_State *L)

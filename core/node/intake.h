@@ -1,10 +1,10 @@
 /* intake.h - decides whether a node has the memory and the disk to take new data from a client.
  *
  * --max-memory is a soft limit. While the live data exceeds it, the sets, the logs and the library
- * refuse a client's new data with error 11, before they have changed anything. All other work goes
- * on, up to the hard limit of script/limits.h: reads, removals, timers, the messages of peers, and
- * each request that has begun to change something. So no change stops halfway, and the other nodes
- * can always take a change that one node has acknowledged.
+ * refuse a client's new data with error 11, and its earlier changes are undone (tasks/undo.h). All
+ * other work goes on, up to the hard limit of script/limits.h: reads, removals, timers, the messages
+ * of peers, and each request that has passed the check or has had an effect that stays. So no change
+ * stops halfway, and the other nodes can always take a change that one node has acknowledged.
  *
  * A large request is also refused if its copies might not fit below the hard limit.
  *
@@ -47,5 +47,9 @@ void intake_check_disk(lua_State *L);
  * removal may use the disk's reserve, since it will free more. It is refused only if the disk has
  * less room than `min_room_bytes`. Raises as intake_check. */
 void intake_check_removal(lua_State *L, uint64_t min_room_bytes);
+
+/* The check for a counter's change. It counts as a part of a removal that the step has made, since
+ * otherwise a script that counts its items could never empty a full store. */
+void intake_check_count(lua_State *L);
 
 #endif

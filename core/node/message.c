@@ -67,6 +67,13 @@ static int add_field(struct bytes *out, struct slice field, int64_t value)
   return bytes_append_byte(out, '}');
 }
 
+/* Whether the running handler began before undo_to_commit, so that it must acknowledge nothing. */
+static bool has_lost_changes(const struct node *n)
+{
+  return n->undo.lost_serial != 0 && task_is_request(n->current) &&
+         n->current->serial <= n->undo.lost_serial;
+}
+
 int message_send(struct node *n, lua_State *L, struct slice dest, int body, struct slice field,
                  int64_t value, struct error *e)
 {
@@ -75,7 +82,8 @@ int message_send(struct node *n, lua_State *L, struct slice dest, int body, stru
     return error_set(e, "cannot send before init: the node has no id yet");
   if (!lua_istable(L, body))
     return error_set(e, "a body must be a table, not a %s", luaL_typename(L, body));
-  task_note_effect(n);
+  if (has_lost_changes(n) && slice_equal(field, SLICE("in_reply_to")))
+    return error_set(e, "a kept object has gone back to its stored state meanwhile");
   const int is_error_reply = gate_must_hold(n) && is_error(L, body);
   out->length = 0;
   int result = bytes_append_slice(out, bytes_slice(&n->head));

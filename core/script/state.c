@@ -322,17 +322,28 @@ size_t state_live_bytes(lua_State *L)
   return state_data(L)->memory.used_bytes;
 }
 
+static void set_charge(struct state_data *d, size_t *charged, size_t bytes)
+{
+  d->memory.used_bytes += bytes - *charged;
+  d->charged_bytes += bytes - *charged;
+  *charged = bytes;
+  if (d->charged_bytes < d->collected_bytes)
+    d->collected_bytes = d->charged_bytes;
+}
+
+void state_discharge(lua_State *L, size_t *charged, size_t bytes)
+{
+  if (bytes < *charged)
+    set_charge(state_data(L), charged, bytes);
+}
+
 void state_charge(lua_State *L, size_t *charged, size_t bytes)
 {
   enum { STEP_KB = 64, MOST_KB = 1 << 20 };
   struct state_data *d = state_data(L);
   if (bytes == *charged)
     return;
-  d->memory.used_bytes += bytes - *charged;
-  d->charged_bytes += bytes - *charged;
-  *charged = bytes;
-  if (d->charged_bytes < d->collected_bytes)
-    d->collected_bytes = d->charged_bytes;
+  set_charge(d, charged, bytes);
   size_t more_kb = (d->charged_bytes - d->collected_bytes) >> 10;
   if (more_kb >= STEP_KB) { /* pace the collector as if Lua had allocated this */
     d->collected_bytes = d->charged_bytes;

@@ -60,6 +60,9 @@ void state_pace(lua_State *L);
  * Costs a few instructions if the amount is unchanged. */
 void state_charge(lua_State *L, size_t *charged, size_t bytes);
 
+/* The same, but only if that lowers the count. It neither raises nor runs the collector. */
+void state_discharge(lua_State *L, size_t *charged, size_t bytes);
+
 /* Frees about `bytes` of the garbage that dicts have left (store/btree.h). Call it often, since Lua's
  * collector does not. All garbage is freed before the memory limit refuses anything. Never raises. */
 void state_sweep(lua_State *L, size_t bytes);

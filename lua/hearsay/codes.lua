@@ -41,6 +41,13 @@ function codes.make(name_or_code, text)
   }, mark)
 end
 
+-- Raises an error with which the library refuses a call. Unlike an error that the script raises on
+-- purpose, it undoes the handler's changes (core/node/tasks/undo.h).
+function codes.refuse(err)
+  err.is_refusal = true
+  error(err, 0)
+end
+
 -- Makes an error from the body of an error reply.
 function codes.from_body(body)
   local text = type(body.text) == "string" and body.text or nil

@@ -164,7 +164,6 @@ function Dict:clear()
   if registry.shelves[self] then
     registry.shelves[self]:note_clear()
   end
-  intake.note_effect()
   self[ITEMS]:clear()
   self[CHECKSUM] = self[CHECKSUM] and 0
 end
@@ -175,6 +174,10 @@ function Dict:add(part)
   for key, value in pairs(part) do
     self:set(key, value)
   end
+end
+
+Dict["hearsay.keep"] = function(self)
+  self[ITEMS]:allow_undo()
 end
 
 -- Tells hearsay.durable how to store the dict.

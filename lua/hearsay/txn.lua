@@ -18,6 +18,7 @@
 -- @module hearsay.txn
 
 local brief = require "hearsay.brief"
+local codes = require "hearsay.codes"
 local core = require "hearsay.txn_core"
 local errors = require "hearsay.errors"
 local expect = require "hearsay.internal.expect"
@@ -35,7 +36,7 @@ local FORMS = {
 }
 
 local function refuse(name, format, ...)
-  error(errors.new(name, "txn: " .. format:format(...)), 0)
+  codes.refuse(errors.new(name, "txn: " .. format:format(...)))
 end
 
 -- Returns the bits of the allowed kinds of operations.

@@ -32,6 +32,15 @@ local node = {}
 
 ---Registers the handler of a message type.
 ---
+---If the handler of a request fails by a bug, a limit or a refusal of the library, its changes to
+---the objects of `durable.keep` since its last wait are undone. Your own tables do not go back. An
+---error that you return, or make with `errors.new` and raise, keeps the changes.
+---
+---Nothing is undone once the handler has sent a message, started or cancelled a task or a timer,
+---merged a state into a map, or changed an object that is not kept; nor if the script keeps an
+---object of its own class. The client then gets error 13, the log names the lines of the change and
+---of the error, and a test fails. The same goes for a refusal after a change and a wait.
+---
 ---Raises on a second handler for a type. If the library uses the type, such as "batch", it sends
 ---"hearsay.batch" instead
 ---@param message_type string
@@ -45,9 +54,11 @@ function node.on(message_type, fields, fn) end
 ---
 ---Clients' requests wait until all the functions have returned, so a function can load the node's
 ---state from elsewhere. A request that has waited for 3 s gets error 11, so give an endless loop to
----`node.spawn`. Timers, `topology` and the messages of other nodes do not wait. If a function
----raises an error or returns `nil, err`, even after a wait, the node answers everything with error
----11 until it restarts, and is not healthy.
+---`node.spawn`. Timers and the messages of other nodes wait only while a function lacks an answer
+---from a service such as lin-kv: until 3 s after its last request has timed out, and not once it
+---has had answers for 3 s. `topology` and spawned functions never wait. If a function raises an
+---error or returns `nil, err`, even after a wait, the node answers everything with error 11 until
+---it restarts, and is not healthy.
 ---@param fn function
 function node.on_init(fn) end
 

@@ -19,7 +19,7 @@ struct header {
   uint64_t stamp; /* of the last change that the message may depend on */
   size_t dest_length, line_length;
   bool is_error;
-  bool is_refused; /* a change that it may depend on was lost when its log was closed */
+  bool is_refused; /* a change that it may depend on is lost */
 };
 
 /* The changes that cannot be stored at present. */
@@ -220,6 +220,12 @@ void gate_store_change(struct node *n)
   gate_store_news(n);
 }
 
+void gate_store_lose(struct node *n)
+{
+  if (n->gate.store.stamp != 0)
+    refuse_from(&n->gate, n->gate.store.stamp);
+}
+
 void gate_store_committed(struct node *n, bool has_own_change)
 {
   struct gate *g = &n->gate;
@@ -326,7 +332,7 @@ static void refuse(struct node *n, struct slice line, const struct failure *f)
 {
   struct envelope m = {};
   struct error ignored;
-  const char *why = f->why.text[0] != '\0' ? f->why.text : "a closed log could not be synced";
+  const char *why = f->why.text[0] != '\0' ? f->why.text : "an earlier change could not be stored";
   if (!n->gate.has_warned)
     node_logf(n, "%s; replies that may depend on unsynced changes get error 13", why);
   n->gate.has_warned = true;

@@ -54,6 +54,9 @@ void gate_store_change(struct node *n);
 /* Notes a change that no message waits for, such as a value that a peer has stored already. */
 void gate_store_news(struct node *n);
 
+/* Refuses the held messages that may depend on a change which no commit has, since it is lost. */
+void gate_store_lose(struct node *n);
+
 /* Notes that the store's log has all changes so far. `has_own_change` says that the commit has found
  * a change of the script in an object that does not report its changes. */
 void gate_store_committed(struct node *n, bool has_own_change);

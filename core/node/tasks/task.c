@@ -3,6 +3,7 @@
 #include "node/disk/gate.h"
 #include "node/message.h"
 #include "node/tasks/task_errors.h"
+#include "node/tasks/undo.h"
 #include "script/frames.h"
 #include "script/require.h"
 #include "script/state.h"
@@ -118,7 +119,11 @@ struct task *task_new(struct node *n, enum task_kind kind, lua_CFunction functio
   t->lacked_memory = t->is_retried = t->has_heir = t->may_add_data = 0;
   t->request_left_us = kind == TASK_MESSAGE ? LONG_JOB_US : 0;
   t->figure = nullptr;
-  t->spawned_at = 0;
+  t->spawned_at = t->changed_at = 0;
+  t->has_lasting_change = false;
+  t->role = ROLE_NONE;
+  t->serial = ++n->task_serial;
+  t->src.length = 0;
   t->began_us = n->now_us;
   lua_pushcfunction(t->co, function);
   return t;
@@ -163,6 +168,7 @@ int task_run(struct task *t, int arguments, struct error *e)
   struct node *n = t->node;
   int results;
   n->current = t;
+  n->undo.step = (struct undo_step){};
   watchdog_begin(t->co, &n->limits);
   OBSERVER_NOTE(n, NODE_TASK_RUNS, .task = t);
   int status = lua_resume(t->co, n->L, arguments, &results);
@@ -178,6 +184,10 @@ int task_run(struct task *t, int arguments, struct error *e)
   }
   if (status == LUA_YIELD && watchdog_is_shortage_uncaught())
     task_note_waiting_close(t);
+  if (n->undo.step.has_changes || n->undo.is_open) {
+    n->undo.step.has_failed |= status != LUA_OK && status != LUA_YIELD;
+    undo_end_step(t);
+  }
   if (status == LUA_YIELD)
     return 0;
   if (status != LUA_OK)
@@ -393,6 +403,7 @@ int task_request(struct task *t, struct slice dest, int index, int64_t timeout_u
                        n->rpcs.count);
     if (message_send(n, t->co, dest, index, SLICE("msg_id"), n->next_msg_id, e) != 0)
       return -1;
+    task_note_effect(n);
     t->rpc_id = n->next_msg_id++;
     t->rpc_timeout_us = timeout_us;
     if (map_set(&n->rpcs, (uint64_t)t->rpc_id, t) != 0)

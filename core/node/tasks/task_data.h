@@ -10,6 +10,13 @@ enum task_kind {
   TASK_OTHER
 };
 
+/* The library gives a task a role while it calls a function of the script: see undo.h. */
+enum task_role : uint8_t {
+  ROLE_NONE,
+  ROLE_APPLY, /* Raft's `apply`, which must not change kept objects */
+  ROLE_REPLAY /* a callback that hears of loaded data. Its changes to kept objects are undone */
+};
+
 struct task {
   struct waiter waiter; /* must be first */
   struct waiter alarm;  /* ends a wait in `queue` */
@@ -22,6 +29,9 @@ struct task {
   uint8_t is_retried;    /* the library repeats its work if it runs out of memory */
   uint8_t may_add_data;  /* it has had an effect, so a full memory must not stop it: see intake.h */
   uint8_t has_heir;      /* it has spawned a task that counts as part of the same request */
+  bool has_lasting_change; /* it has changed an object of the library, and waited since */
+  enum task_role role;
+  uint64_t serial; /* numbers the node's tasks, from 1 */
   /* how much longer it counts as a request rather than a background job */
   int32_t request_left_us;
   /* how much it adds to the node's `ready_requests`; see handover.h */
@@ -36,15 +46,25 @@ struct task {
   uint64_t gate_ticket;        /* of its request, while the gate holds that back; else 0 */
   char spawned_in[LUA_IDSIZE]; /* the script's file in which the task was spawned */
   int spawned_at;              /* the line in that file; 0 unless the script has spawned it */
+  char changed_in[LUA_IDSIZE]; /* the script's file in which a request has made its first change */
+  int changed_at;              /* the line in that file; 0 without a change, and -1 if unknown */
   struct task *next;           /* the next idle task */
 };
 
-/* Notes that the running task has had an effect. Error 11 promises that a request had none, so the
- * task is never refused afterwards: see intake.h. */
+/* Whether a task, which may be null, handles a message whose sender expects a reply. */
+static inline bool task_is_request(const struct task *t)
+{
+  return t != nullptr && t->kind == TASK_MESSAGE && t->message.msg_id.is_there;
+}
+
+/* Notes that the running task has had an effect that cannot be undone (undo.h). Error 11 promises
+ * that a request had none, so the task is never refused afterwards: see intake.h. */
 static inline void task_note_effect(struct node *n)
 {
-  if (n != nullptr && n->current != nullptr)
-    n->current->may_add_data = 1;
+  if (n == nullptr || n->current == nullptr)
+    return;
+  n->current->may_add_data = n->undo.step.is_final = true;
+  n->undo.step.is_recording = false;
 }
 
 /* Whether the running task handles a message whose sender is no node of the cluster. O(nodes). */

@@ -3,6 +3,7 @@
 #include "base/hash.h"
 #include "node/inspect/contents.h"
 #include "node/message.h"
+#include "node/tasks/undo.h"
 #include "script/excerpt.h"
 #include "script/frames.h"
 #include "script/slips.h"
@@ -74,6 +75,13 @@ bool task_is_answer(lua_State *L, int index)
   return is_code && is_text;
 }
 
+bool task_is_refusal(lua_State *L, int index)
+{
+  const bool is_refusal = value_field(L, index, "is_refusal") == LUA_TBOOLEAN;
+  lua_pop(L, 1);
+  return is_refusal;
+}
+
 static void monitor_error(const struct node *n, const char *text)
 {
   struct error start;
@@ -82,9 +90,8 @@ static void monitor_error(const struct node *n, const char *text)
   node_declare(n, DECLARATION(DECLARE_SCRIPT_ERROR, field_text(slice_of(start.text))));
 }
 
-/* Records where the script has raised an error of hearsay.errors, since the text of such an error
- * names no line. */
-static void note_raised_answer(lua_State *L)
+/* Records at which line of the script an error is raised, since its text may name none. */
+static void note_raising_line(lua_State *L)
 {
   struct node *n = node_of(L);
   lua_Debug frame;
@@ -93,9 +100,6 @@ static void note_raised_answer(lua_State *L)
     n->raised_in = n->current;
     (void)snprintf(n->raised_at, sizeof n->raised_at, "%s:%d", frame.short_src, frame.currentline);
   }
-  (void)value_field(L, 1, "text");
-  OBSERVER_NOTE(n, NODE_TASK_RAISES, .text = lua_tostring(L, -1));
-  lua_pop(L, 1);
 }
 
 void task_report_unheard(struct node *n, const char *text, bool was_raised)
@@ -174,8 +178,11 @@ int task_handle_error(lua_State *L)
   const bool omits_traceback = lua_toboolean(L, 2);
   lua_settop(L, 1);
   watchdog_note_error();
+  note_raising_line(L);
   if (task_is_answer(L, 1)) {
-    note_raised_answer(L);
+    (void)value_field(L, 1, "text");
+    OBSERVER_NOTE(node_of(L), NODE_TASK_RAISES, .text = lua_tostring(L, -1));
+    lua_pop(L, 1);
     return 1;
   }
   slips_explain(L);
@@ -234,4 +241,66 @@ int64_t task_error(lua_State *L, int status, struct slice *text)
   if (is_cut_short && status != LUA_OK && !n->current->is_retried)
     report_incomplete(n);
   return code;
+}
+
+/* --- requests that cannot be undone --------------------------------------------------- */
+
+/* Names the running handler, for a line that a tail call has removed from the stack. */
+static struct error place_of_handler(lua_State *L)
+{
+  struct error place = {"the handler"};
+  lua_Debug handler;
+  if (task_find_handler(L, &handler))
+    error_set(&place, "%s:%d", handler.short_src, handler.currentline);
+  return place;
+}
+
+static struct error place_of_change(lua_State *L)
+{
+  const struct task *t = node_of(L)->current;
+  struct error place = place_of_handler(L);
+  if (t->changed_at > 0)
+    error_set(&place, "%s:%d", t->changed_in, t->changed_at);
+  return place;
+}
+
+static struct error place_of_error(lua_State *L, int status)
+{
+  const struct node *n = node_of(L);
+  const char *shortage = watchdog_shortage();
+  struct error place = place_of_handler(L);
+  if (status == LUA_ERRRUN && n->raised_in == n->current)
+    error_set(&place, "%s", n->raised_at);
+  else if (status == LUA_ERRMEM && shortage != nullptr && shortage[0] != '\0')
+    error_set(&place, "%.*s", (int)(strlen(shortage) - strlen(": ")), shortage);
+  return place;
+}
+
+void task_fail_by_fault(lua_State *L, int status)
+{
+  struct node *n = node_of(L);
+  const char *why = undo_obstacle(n);
+  n->undo.step.has_failed = true;
+  if (why == nullptr || n->current->changed_at == 0)
+    return;
+  const struct error change = place_of_change(L), error = place_of_error(L, status);
+  node_logf(n, "the change at %s stays after the error at %s, since %s", change.text, error.text,
+            why);
+}
+
+bool task_fail_by_refusal(lua_State *L, const char *text)
+{
+  struct node *n = node_of(L);
+  const char *why = undo_obstacle(n);
+  n->undo.step.has_failed = true;
+  if (why == nullptr)
+    return true;
+  const struct error change = place_of_change(L), error = place_of_error(L, LUA_ERRRUN);
+  node_logf(n,
+            "%s: %s. The client gets error 13, and the change at %s stays, since %s\n"
+            "stack traceback:\n\t%s: in the handler",
+            error.text, text, change.text, why, error.text);
+  monitor_error(n, text);
+  OBSERVER_NOTE(n, NODE_UNCAUGHT);
+  return false;
 }

@@ -12,6 +12,10 @@ int task_handle_error(lua_State *L);
  * hearsay.errors do. */
 bool task_is_answer(lua_State *L, int index);
 
+/* Returns whether the library has raised such an error to refuse a call, as opposed to the script
+ * raising it on purpose. */
+bool task_is_refusal(lua_State *L, int index);
+
 /* Returns the code of the error at the top of the stack, and sets `text`, which the stack keeps
  * alive. `status` is the result of lua_pcall; LUA_OK means that the handler has returned the error
  * instead of raising it. This function needs no node, so the simulator's services use it too. */
@@ -20,6 +24,14 @@ int64_t task_read_error(lua_State *L, int status, struct slice *text);
 /* As task_read_error, for the running task. It keeps a table's contents out of the text. If the
  * task has run out of memory, it also reports that the node's state may be incomplete. */
 int64_t task_error(lua_State *L, int status, struct slice *text);
+
+/* Has the running step of a request undone (undo.h), after a bug or a limit, or logs which change
+ * stays. `status` is that of lua_pcall; LUA_OK means that the handler's reply cannot be sent. */
+void task_fail_by_fault(lua_State *L, int status);
+
+/* The same after a refusal. Returns whether the request then has had no effect. Otherwise its client
+ * must not get that definite error, and this reports an uncaught error of the script. */
+[[nodiscard]] bool task_fail_by_refusal(lua_State *L, const char *text);
 
 /* Logs an error of the running task that cannot be sent as a reply. If the script has raised it,
  * the log names the line, and the platform is told that the task has died. */

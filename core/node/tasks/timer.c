@@ -34,6 +34,10 @@ static void fire(struct waiter *self)
     release(n->L, t);
     return;
   }
+  if (n->now_us < n->timers_from_us) {
+    heap_insert(&n->waiting, &self->item, n->now_us + RETRY_US);
+    return;
+  }
   if (task_check_limit(n, 1, &e) == 0 && (task = task_new(n, TASK_OTHER, task_call)) == nullptr)
     error_set(&e, "out of memory");
   if (task == nullptr && !t->has_failed)
@@ -77,6 +81,7 @@ void timer_push(struct node *n, lua_State *L, int index, int64_t delay_us, int64
   lua_pushvalue(L, -1); /* the registry keeps it alive while it is pending, under its address */
   lua_rawsetp(L, LUA_REGISTRYINDEX, t);
   n->timer_count++;
+  task_note_effect(n);
   OBSERVER_NOTE(n, NODE_TIMER_IS_SET, .duration_us = delay_us, .timer = t, .L = L);
   long_waits_note(&n->long_waits, period_us != 0 ? period_us : delay_us);
   heap_insert(&n->waiting, &t->waiter.item, n->now_us + delay_us);
@@ -89,6 +94,7 @@ void timer_cancel(lua_State *L)
   if (t->waiter.item.sequence == 0)
     return;
   t->is_cancelled = true;
+  task_note_effect(t->node);
   heap_remove(&t->node->waiting, &t->waiter.item);
   release(L, t);
 }

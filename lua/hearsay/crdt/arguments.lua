@@ -3,6 +3,7 @@
 --- A running node names its replicas itself, so there a change takes only its value. Before init
 --- and in plain Lua there is no such name, and the caller gives one as the first argument.
 
+local codes = require "hearsay.codes"
 local expect = require "hearsay.internal.expect"
 local malformed = require "hearsay.malformed"
 local replica = require "hearsay.crdt.replica"
@@ -68,7 +69,7 @@ function arguments.name_and_delta(where, object, first, second)
   end
   local name, delta = read(where, "a delta", object, first, second)
   if math_type(delta) ~= "integer" then
-    error(select(2, malformed("add", "a delta, an integer", delta)), 0)
+    codes.refuse(select(2, malformed("add", "a delta, an integer", delta)))
   end
   return name, delta
 end

@@ -14,12 +14,14 @@
 
 local arguments = require "hearsay.crdt.arguments"
 local changes = require "hearsay.crdt.changes"
+local codes = require "hearsay.codes"
 local errors = require "hearsay.errors"
 local expect = require "hearsay.internal.expect"
 local malformed = require "hearsay.malformed"
 local names = require "hearsay.crdt.names"
 local registry = require "hearsay.durable.registry"
 local table_use = require "hearsay.internal.table_use"
+local undo = require "hearsay.internal.undo"
 local version_vector = require "hearsay.clock.version_vector"
 
 local GCounter = { __name = "hearsay.g_counter" }
@@ -36,11 +38,16 @@ local sums = setmetatable({}, { __mode = "k" })
 --- Makes a counter at 0.
 -- @treturn g_counter
 function g_counter.new()
-  return setmetatable({ vector = version_vector.new() }, GCounter)
+  return registry.note_new(setmetatable({ vector = version_vector.new() }, GCounter))
 end
 
 local function count_of(self, id)
   return self.vector.counts[id] or 0
+end
+
+-- The name's latest count (hearsay.crdt.names) stays, so the next add takes a reserved name.
+local function take_back(self, id, count)
+  self.vector.counts[id], sums[self] = count, nil
 end
 
 local function add(self, id, delta)
@@ -57,6 +64,7 @@ local function add(self, id, delta)
   local count = (counts[id] or 0) + delta
   if delta > 0 then
     names.note_count(self, id, count)
+    undo.note(take_back, self, id, counts[id])
     counts[id] = count
     sums[self] = value + delta -- `value` has made this entry, so this needs no memory
   end
@@ -79,10 +87,10 @@ function GCounter:add(replica, delta)
   local id
   id, delta = arguments.name_and_delta("g_counter.add", self, replica, delta)
   if delta < 0 then
-    error(select(2, malformed("add", "a delta from 0", delta)), 0)
+    codes.refuse(select(2, malformed("add", "a delta from 0", delta)))
   end
   id = id or names.for_change(self, count_of, self.vector.counts)
-  registry.note_change(self)
+  registry.note_change(self, "count")
   return add(self, id, delta)
 end
 
@@ -126,9 +134,13 @@ end
 -- @treturn[2] nil
 -- @treturn[2] err malformed_request; nothing is changed
 function GCounter:merge(state)
-  registry.note_change(self)
+  local _, needs_notes = registry.note_change(self)
   if state == nil then
     expect.object(self, "merge")
+  elseif needs_notes and type(state) == "table" then
+    for id in pairs(state) do
+      undo.note(take_back, self, id, self.vector.counts[id])
+    end
   end
   local old = self[CHANGES] and self:value()
   sums[self] = nil

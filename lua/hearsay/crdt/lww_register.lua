@@ -30,6 +30,7 @@ local malformed = require "hearsay.malformed"
 local names = require "hearsay.crdt.names"
 local registry = require "hearsay.durable.registry"
 local table_use = require "hearsay.internal.table_use"
+local undo = require "hearsay.internal.undo"
 local write_time = require "hearsay.crdt.write_time"
 
 ---@class hearsay.crdt.lww_register.Register
@@ -44,7 +45,7 @@ local lww_register = {}
 --- Makes a register without a value.
 ---@return hearsay.crdt.lww_register.Register
 function lww_register.new()
-  return setmetatable({}, Register)
+  return registry.note_new(setmetatable({}, Register))
 end
 
 ---@param text string
@@ -67,6 +68,8 @@ function Register:take(value, stamp)
   if order == 0 and text <= old then
     return false
   end
+  undo.note(self, "content")
+  undo.note(self, "stamp")
   self.content, self.stamp = text, { stamp[1], stamp[2] }
   if self["hearsay.changes"] then
     self["hearsay.changes"]:report(text, old)

@@ -98,6 +98,7 @@
 
 local brief = require "hearsay.brief"
 local changes = require "hearsay.crdt.changes"
+local codes = require "hearsay.codes"
 local errors = require "hearsay.errors"
 local expect = require "hearsay.internal.expect"
 local intake = require "hearsay.internal.intake"
@@ -107,10 +108,12 @@ local map_delta = require "hearsay.crdt.map.delta"
 local map_store = require "hearsay.crdt.map.store"
 local misuse = require "hearsay.internal.misuse"
 local names = require "hearsay.crdt.names"
+local registry = require "hearsay.durable.registry"
 local slots = require "hearsay.crdt.map.slots"
 local sorted = require "hearsay.sorted"
 local table_use = require "hearsay.internal.table_use"
 local take_options = require "hearsay.take_options"
+local undo = require "hearsay.internal.undo"
 local updates = require "hearsay.crdt.map.updates"
 
 local change, now, refresh = updates.change, updates.now, updates.refresh
@@ -155,8 +158,8 @@ function map.new(options)
         .. "time. It is now %s", brief(key), KIND_NAMES[store:kind_of(key)])
     end
   end
-  return setmetatable({ store = store, node = node, _replica = options.replica, touched = {},
-    olds = {} }, Map)
+  return registry.note_new(setmetatable({ store = store, node = node, _replica = options.replica,
+    touched = {}, olds = {} }, Map))
 end
 
 -- Every public method calls this first. It validates `self` and the key, completes any interrupted
@@ -243,8 +246,9 @@ end
 local function check_kind(self, method, key, kind)
   local found = self.store:kind_of(key)
   if found and found ~= kind then
-    error(errors.new("precondition_failed", ("map.%s: the key %s holds %s, not %s; remove it first")
-      :format(method, brief(key), KIND_NAMES[found], KIND_NAMES[kind])), 0)
+    codes.refuse(errors.new("precondition_failed",
+      ("map.%s: the key %s holds %s, not %s; remove it first")
+        :format(method, brief(key), KIND_NAMES[found], KIND_NAMES[kind])))
   end
 end
 
@@ -325,7 +329,7 @@ function Map:increment(key, amount, options)
   end
   local share, sum = own and decode(own.text) or 0, decode(self.store:text_of(key)) or 0
   if math.max(math.abs(share + 0.0 + amount), math.abs(sum + 0.0 + amount)) >= MAX_COUNT then
-    error(errors.new("abort", ("map.increment: %d and %d exceed 2^53"):format(sum, amount)), 0)
+    codes.refuse(errors.new("abort", ("map.increment: %d and %d exceed 2^53"):format(sum, amount)))
   end
   change(self, name, key, { own },
     { kind = COUNTER, texts = { tostring(share + amount) }, ms = ms })
@@ -503,7 +507,7 @@ function Map:refresh()
   refresh(self)
 end
 
---- Merges the result of another replica's `state` into this map.
+--- Merges the result of another replica's `state` into this map. No error undoes that.
 ---@param state table
 ---@return boolean? # whether anything was new; nil on an error, which leaves the map unchanged
 ---@return hearsay.errors.err? # malformed_request
@@ -516,8 +520,8 @@ function Map:merge(state)
     return malformed("map", "a whole state", state)
   end
   intake.check_memory()
-  if self.disk then
-    self.disk.shelf:note_change()
+  if select(2, registry.note_change(self)) then
+    undo.note_effect() -- a map can take back only its own writes
   end
   return self:apply(state, now(self))
 end

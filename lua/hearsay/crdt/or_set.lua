@@ -42,6 +42,7 @@ local names = require "hearsay.crdt.names"
 local registry = require "hearsay.durable.registry"
 local sorted = require "hearsay.sorted"
 local table_use = require "hearsay.internal.table_use"
+local undo = require "hearsay.internal.undo"
 local version_vector = require "hearsay.clock.version_vector"
 
 ---@alias hearsay.crdt.or_set.Entries table<string, table<string, integer>>
@@ -60,7 +61,7 @@ local NO_DOTS = {}
 --- Makes an empty set.
 ---@return hearsay.crdt.or_set.ORSet
 function or_set.new()
-  return setmetatable({ seen = version_vector.new(), entries = {} }, ORSet)
+  return registry.note_new(setmetatable({ seen = version_vector.new(), entries = {} }, ORSet))
 end
 
 ---@param element any
@@ -92,6 +93,8 @@ function ORSet:add(replica, element)
     form:note_key(text)
   end
   id = id or names.for_change(self.seen, self.seen.get, self.seen.counts)
+  undo.note(self.seen.counts, id)
+  undo.note(self.entries, text)
   local number, err = self.seen:advance(id)
   if not number then
     return nil, err
@@ -113,10 +116,11 @@ function ORSet:remove(element)
     error("or_set.remove: expected an element", 2)
   end
   local was_there = self:has(element)
-  local form = registry.note_removal(self)
+  local form = registry.note_change(self, "remove")
   if form then
     form:note_key(text_of(element))
   end
+  undo.note(self.entries, text_of(element))
   self.entries[text_of(element)] = nil
   if self["hearsay.changes"] then
     self["hearsay.changes"]:note(text_of(element), false, was_there)
@@ -224,7 +228,7 @@ end
 ---@return boolean? # whether the state has changed; nil on an error, which changes nothing
 ---@return hearsay.errors.err? # malformed_request
 function ORSet:merge(state)
-  local form = registry.note_change(self)
+  local form, needs_notes = registry.note_change(self)
   local theirs, err = read_entries(state)
   if not theirs then
     expect.object(self, "merge")
@@ -252,6 +256,12 @@ function ORSet:merge(state)
   for text in pairs(theirs) do
     if not ours[text] then
       take(text)
+    end
+  end
+  if needs_notes then
+    undo.note(self, "entries")
+    for id in pairs(state.seen) do
+      undo.note(self.seen.counts, id)
     end
   end
   self.entries = merged

@@ -32,7 +32,8 @@ local CHANGES <const> = "hearsay.changes" -- the field of on_change
 --- Makes a counter at 0.
 -- @treturn pn_counter
 function pn_counter.new()
-  return setmetatable({ plus = g_counter.new(), minus = g_counter.new() }, PNCounter)
+  local counter = { plus = g_counter.new(), minus = g_counter.new() }
+  return registry.note_new(setmetatable(counter, PNCounter))
 end
 
 -- The sum may wrap around, which does no harm, since it is only tested for equality.
@@ -55,7 +56,7 @@ function PNCounter:add(replica, delta)
   if delta == math.mininteger then -- it has no positive counterpart
     return nil, errors.new("abort", ("%d does not fit 64 bits"):format(delta))
   end
-  registry.note_change(self)
+  registry.note_change(self, "count")
   local old = self[CHANGES] and self:value()
   local part, size = self.plus, delta
   if delta < 0 then
@@ -114,6 +115,11 @@ end
 -- @tparam fun(value:integer,old:integer) fn
 function PNCounter:on_change(fn)
   self[CHANGES] = changes.listen(self[CHANGES], fn, changes.new_and_old)
+end
+
+PNCounter["hearsay.keep"] = function(self)
+  registry.keep(self.plus)
+  registry.keep(self.minus)
 end
 
 -- Tells hearsay.durable how to store the counter.

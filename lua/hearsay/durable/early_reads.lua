@@ -45,13 +45,15 @@ return function(object)
   if not registry.form_method(object) then
     return
   elseif type(object) == "userdata" then
-    gate.await_load(object)
+    if getmetatable(object) == "hearsay.seen" then -- a kept log needs no call
+      gate.await_load(object)
+    end
     return
   end
   local class = getmetatable(object)
   is_unloaded[object] = true
   for _, field in next, object do -- such as the public `elements` of a g_set
-    if type(field) == "userdata" and getmetatable(field) and registry.form_method(field) then
+    if getmetatable(field) == "hearsay.seen" then
       gate.await_load(field)
     end
   end

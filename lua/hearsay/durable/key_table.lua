@@ -4,6 +4,7 @@
 local host = require "hearsay.host"
 local json = require "hearsay.json"
 local keyed = require "hearsay.durable.keyed"
+local undo = require "hearsay.internal.undo"
 
 --- How to read and write the keys of one object.
 ---@class hearsay.durable.key_table.Access
@@ -94,6 +95,17 @@ function Contents:live_bytes()
   return self.bytes
 end
 
+-- Takes back `note_key`, so that a handler which is undone writes nothing.
+---@param self hearsay.durable.key_table.Contents
+---@param key any
+---@param bytes integer
+local function unlist(self, key, bytes)
+  if self.is_listed[key] then
+    self.changed[#self.changed] = nil
+  end
+  self.is_listed[key], self.bytes = nil, bytes
+end
+
 --- Call this before a key changes. Raises if the key or its new value is not JSON.
 ---@param key any
 ---@param value? any
@@ -104,6 +116,7 @@ function Contents:note_key(key, value)
   json.encode({ key, value })
   if not self.is_listed[key] then
     local bytes = self.bytes - self.access.size(key)
+    undo.note(unlist, self, key, self.bytes)
     self.is_listed[key] = false -- takes the memory, so that the next lines happen together
     self.changed[#self.changed + 1] = key
     self.is_listed[key], self.bytes = true, bytes

@@ -20,7 +20,7 @@ function objects.keep(name, object, was)
   if new_form then
     shelf:set_form(new_form(object, shelf))
   else
-    shelf:set_form(require("hearsay.durable.state")(object, shelf, true))
+    shelf:set_form(require("hearsay.durable.own_class")(object, shelf))
   end
   registry.add(shelf)
   local function load()

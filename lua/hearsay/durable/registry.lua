@@ -1,14 +1,16 @@
 --- Knows which objects a script keeps, and lets an object report its changes to the store.
 ---
 --- An object of the library needs only this module, which loads none of the store's code and also
---- works in plain Lua. To be stored, its class does two things:
+--- works in plain Lua. To be stored, its class does these things:
 ---
 --- - It has the method `["hearsay.form"](self, shelf)`, which returns a hearsay.durable.Form. That
 ---   form is all that the store knows of the object.
---- - Its methods call `registry.note_change` before they change anything.
+--- - Its methods call `registry.note_change` before they change anything, and then tell
+---   hearsay.internal.undo how to take the change back. Its constructor calls `registry.note_new`.
+--- - If other objects hold its data, its method `["hearsay.keep"](self)` passes `registry.keep` on.
 
 local expect = require "hearsay.internal.expect"
-local intake = require "hearsay.internal.intake"
+local undo = require "hearsay.internal.undo"
 
 local registry = {
   --- The shelf of each object that is stored.
@@ -25,9 +27,16 @@ local registry = {
   --- The names of the objects that the script would store if `durable` were on.
   ---@type string[]
   in_memory = {},
+  --- For each stored hearsay.seen, its versions before and after its load.
+  ---@type table<any, { before: integer, after: integer }?>
+  loaded_ranges = {},
 }
 
-local shelves, note_effect = registry.shelves, intake.note_effect
+local shelves, note_change = registry.shelves, undo.note_change
+
+--- True for each kept object. For an object that a request has made, the number of that request.
+---@type table<any, true|integer|nil>
+local keepers = setmetatable({}, { __mode = "k" })
 
 ---@param text string
 local function raise(text)
@@ -98,31 +107,42 @@ function registry.note_owner(object, where)
   owners[object] = where
 end
 
+--- Lets a failed handler's changes to an object of the library be undone, with or without a disk.
+---@param object any
+function registry.keep(object)
+  keepers[object] = true
+  if object["hearsay.keep"] then
+    object["hearsay.keep"](object)
+  end
+end
+
+--- Returns a new object. A request may change an object that it has made, and still be undone.
+---@generic T
+---@param object T
+---@return T
+function registry.note_new(object)
+  local maker = undo.maker()
+  if maker then
+    keepers[object] = maker
+  end
+  return object
+end
+
 --- Call this in each method that changes an object, also in `merge`, before it changes anything. If
 --- the object is stored, the node's messages then wait until the change is on disk. Raises error 11
 --- if the disk cannot take a client's change.
 ---@param object any
+---@param kind? hearsay.durable.shelf.Kind
 ---@return hearsay.durable.keyed.Form? form if the object is stored key by key; tell it which keys
-function registry.note_change(object)
+---@return boolean? needs_notes whether the change may be undone
+function registry.note_change(object, kind)
   local shelf = shelves[object]
   if not shelf then
-    note_effect()
-    return nil
+    return nil, note_change(keepers[object])
   end
-  shelf:note_change()
-  note_effect()
+  local needs_notes = shelf:note_change(kind, keepers[object])
   local form = shelf.form --[[@as hearsay.durable.keyed.Form]]
-  return form.note_key and form
-end
-
---- Like `note_change`, for a change that only removes data. A full store takes such a change.
----@param object any
----@return hearsay.durable.keyed.Form?
-function registry.note_removal(object)
-  if shelves[object] then
-    shelves[object]:admit_removal()
-  end
-  return registry.note_change(object)
+  return form.note_key and form, needs_notes
 end
 
 local Merging = { __close = function(self) self.shelf.is_merging_stored = false end }

@@ -52,6 +52,7 @@ function Form:load(source)
     self:add_loaded(list)
   end
   self.saved = #self.values
+  registry.loaded_ranges[self.values] = { before = before, after = self.saved }
   gate.keep_set(self.values, not self.takes_peers_values)
   if self.after_load then
     self.after_load(before)

@@ -2,6 +2,7 @@
 --- commit the object's *form* turns them into pieces, which wait here until they are written.
 
 local gate = require "hearsay.gate"
+local undo = require "hearsay.internal.undo"
 
 --- Where an object is loaded from: usually its key in the store.
 ---@class hearsay.durable.Source
@@ -71,26 +72,29 @@ function Shelf:set_form(form)
   self.form, self.key = form, self.name .. " " .. form.kind
 end
 
+--- How a full disk treats a change. It takes "remove" and "clear", which only remove data, and the
+--- "count" of a counter that follows those. Each is a function of hearsay.gate.
+---@alias hearsay.durable.shelf.Kind "change"|"count"|"remove"|"clear"
+
 --- Call this before each change of the object. Raises error 11 if the disk cannot take it.
-function Shelf:note_change()
-  if self.is_merging_stored then
-    gate.news()
-  else
-    gate.change()
+---@param kind? hearsay.durable.shelf.Kind by default "change"
+---@param owner? true|integer see hearsay.internal.undo
+---@return boolean? needs_notes
+function Shelf:note_change(kind, owner)
+  gate[self.is_merging_stored and "news" or kind or "change"]()
+  local needs_notes = undo.note_change(owner)
+  if not self.is_changed then
+    undo.note(self, "is_changed")
+    self.is_changed = true
   end
-  self.is_changed = true
+  return needs_notes
 end
 
---- Call this before `note_change` if the change only removes data. A full store then takes it.
-function Shelf.admit_removal(_)
-  gate.admit_removal()
-end
-
---- Call this before all keys of a hearsay.durable.keyed object are removed.
+--- Call this before all keys of a kept hearsay.durable.keyed object are removed.
 function Shelf:note_clear()
-  gate.admit_clear()
-  self:note_change()
+  self:note_change("clear", true)
   local form = self.form --[[@as hearsay.durable.keyed.Form]]
+  undo.note(form, "must_rewrite")
   form:note_clear()
 end
 

@@ -9,33 +9,41 @@ local json = require "hearsay.json"
 ---@field shelf hearsay.durable.shelf.Shelf
 ---@field object table
 ---@field text? string the state that the shelf has had last
+---@field next_text? string the present state, if the commit under way has encoded it already
 local Form = { kind = "state" }
 Form.__index = Form
 
----@param self hearsay.durable.state.Form
 ---@return string
-local function encode(self)
+function Form:encode()
   host.next_slice(true)
   return json.encode(self.object:state(), true)
+end
+
+--- Merges a stored state into the object. Returns as the object's `merge`.
+---@param text string
+---@return boolean?, any
+function Form:merge(text)
+  host.next_slice(true)
+  return self.object:merge((json.decode(text, false, true)))
 end
 
 function Form:collect()
   if not (self.is_opaque or self.shelf.is_changed) then
     return false
   end
-  local text = encode(self)
+  local text = self.next_text or self:encode()
   local is_new = text ~= self.text
   if is_new then
     self.shelf:start_over()
     self.shelf:add(text)
   end
-  self.text, self.shelf.is_changed = text, false
+  self.text, self.next_text, self.shelf.is_changed = text, nil, false
   return is_new
 end
 
 ---@return boolean
 function Form:has_changed()
-  return encode(self) ~= self.text
+  return self:encode() ~= self.text
 end
 
 function Form:rewrite()
@@ -52,14 +60,13 @@ function Form:load(source)
   end
   local has_early_change = self.shelf.is_changed
   if last then
-    host.next_slice(true)
-    local is_changed, err = self.object:merge((json.decode(last, false, true)))
+    local is_changed, err = self:merge(last)
     if is_changed == nil and err then -- the script's own `merge` may return nothing
       error(("%s has the state of another type: %s"):format(source.name, err), 0)
     end
   end
   -- An opaque object may have been changed before the load, so only the stored text is saved.
-  self.text = (self.is_opaque or has_early_change) and (last or "") or encode(self)
+  self.text = (self.is_opaque or has_early_change) and (last or "") or self:encode()
 end
 
 ---@param object table

@@ -30,6 +30,7 @@ local shelves = require "hearsay.durable.shelf"
 
 ---@class hearsay.durable.store
 ---@field file hearsay.durable.file.File nil until the store is open
+---@field before_commit? fun() see hearsay.durable.own_class
 local store = {}
 
 local has_opaque_change = false -- whether an opaque object has a piece that waits
@@ -71,6 +72,9 @@ store.expect = room.expect
 --- it only in a task that has no changes of its own, or that is about to wait.
 function store.commit()
   host.next_slice(true)
+  if store.before_commit then
+    store.before_commit()
+  end
   for _, shelf in ipairs(registry.all) do
     if shelf.is_loaded and shelf.form:collect() and shelf.form.is_opaque then
       has_opaque_change = true

@@ -102,10 +102,10 @@ local READERS = {
 }
 
 ---@param object any
----@return hearsay.internal.inspection.Reader? # nil for a dict, which no node can merge
+---@return hearsay.internal.inspection.Reader? # nil for a dict or a log, which no node can merge
 local function reader_of(object)
   if type(object) == "userdata" then
-    return READERS.seen
+    return getmetatable(object) == "hearsay.seen" and READERS.seen or nil
   end
   local class = getmetatable(object)
   return READERS[type(class) == "table" and rawget(class, "__name")]

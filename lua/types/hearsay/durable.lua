@@ -11,9 +11,9 @@
 ---    end)
 ---
 ---All objects share the file hearsay.store. The changes that a handler makes between two waits are
----one commit: after a crash, all of them are there or none. An error undoes nothing, so check a
----request before its first change. No message leaves before the script's changes are on disk. What
----the library's gossip brings is written in the background, since its origin has stored it.
+---one commit: after a crash, all of them are there or none. If the handler fails, they are undone:
+---see `node.on`. No message leaves before the script's changes are on disk. What the library's
+---gossip brings is written in the background, since its origin has stored it.
 ---
 ---A node does not start if it has stored an object that the script does not keep. The exception is
 ---a rollback: a script that has run on this store before may ignore objects that were added since.
@@ -22,13 +22,15 @@ local durable = {}
 
 ---Keeps an object on disk if `node.has_disk`, and returns it. Call it in the script's main part.
 ---The object is loaded before `node.on_init`, so a read in the main part raises, even without a
----disk. What the main part puts into a dict counts only at the first start; other objects merge it
----with the stored data.
----Callbacks of `on_change` also hear of loaded data, so they must not change a kept object. Nor
----may Raft's `apply`, since Raft applies its log again after a restart.
+---disk. What the main part puts into a dict or a log counts only at the first start; other objects
+---merge it with the stored data.
+---
+---Callbacks of `on_change` also hear of loaded data. What they then change in the library's kept
+---objects is undone, so nothing counts twice. In Raft's `apply`, which also runs again after a
+---restart, such a change raises. The node cannot see either mistake in an object of your own.
 ---@generic T
 ---@param name string letters, digits, '_', '.' and '-'
----@param object T a hearsay.seen, a hearsay.dict, a hearsay.crdt or hearsay.registers. Or your own object with `state()`, which returns JSON, and `merge(state)`. It should be small, since the node encodes its state before messages leave
+---@param object T a hearsay.seen, a hearsay.dict, a hearsay.crdt, hearsay.registers or logs from `log.new`. Or your own object with `state()`, which returns JSON, and `merge(state)`. It should be small, since the node encodes its state before messages leave. If that fails, the requests under way get error 13, and the object goes back to its stored state
 ---@param options? { was: string? } `was` is the name under which an earlier script has kept it
 ---@return T # object
 function durable.keep(name, object, options) end

@@ -16,7 +16,8 @@
 ---@class hearsay.log
 local log = {}
 
----Makes empty logs in memory.
+---Makes empty logs in memory. To store them together with your other objects, give them to
+---`durable.keep`.
 ---@return hearsay.log.log
 function log.new() end
 
@@ -25,6 +26,10 @@ function log.new() end
 
 ---Opens the logs in a file of this node, or makes the file. A simulated node has a simulated disk.
 ---hearsay node stores the file as DIR/<node id>/<name>, with the folder from --data.
+---
+---Choose this for logs that are too large for memory. Such a file has commits of its own, so a crash
+---can keep an entry without the change of a kept object that belongs to it, and no error undoes an
+---entry. If a handler changes both, use `durable.keep(name, log.new())` instead.
 ---
 ---Changes are written at once. The node's *output gate* then holds back all its messages, including
 ---replies, until the changes before them are synced. So a kill never undoes a change that anybody

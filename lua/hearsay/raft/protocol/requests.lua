@@ -178,7 +178,10 @@ end
 -- @tparam integer bytes of the operation
 -- @return the result; or nil and an error
 function Requests:ask(operation, bytes)
-  host.note_effect() -- this task may apply entries, which a full memory must not refuse
+  host.exempt() -- this task may do work for Raft, which a full memory must not refuse
+  if operation ~= nil then
+    host.note_change() -- Raft's state cannot go back
+  end
   local server, began = self.server, node.now()
   local trouble = self.guards:why_refuse(began + server.timing.request_timeout / 2)
   if trouble then

@@ -153,7 +153,7 @@ function a_map:on_change(fn) end
 ---@return table
 function a_map:state() end
 
----Merges the result of another replica's `state` into this map.
+---Merges the result of another replica's `state` into this map. No error undoes that.
 ---@param state table
 ---@return boolean? # whether anything was new; nil on an error, which leaves the map unchanged
 ---@return hearsay.errors.err? # malformed_request

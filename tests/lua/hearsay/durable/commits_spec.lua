@@ -173,16 +173,16 @@ describe("the store", function()
     lab.ask(nodes, "set")
   end)
 
-  it("lets only errors leave while a class of the script has no valid state", function()
+  it("goes back to its last commit if a class of the script has no valid state", function()
     local nodes = lab.start(SET .. [[
       local mean = durable.keep("mean", { n = 1, state = function(self) return 1 / self.n end,
         merge = function() end })
       on("set", function(body) values:add(body.n) mean.n = body.n end)]])
     assert.error_matches(function() lab.ask(nodes, "set", { n = 0 }) end, "cannot store a change")
-    assert.has_error(function() lab.ask(nodes, "read") end)
+    assert.same({}, lab.ask(nodes, "read"))
     lab.ask(nodes, "set", { n = 2 })
     nodes:restart("n0")
-    assert.same({ 0, 2 }, lab.ask(nodes, "read"))
+    assert.same({ 2 }, lab.ask(nodes, "read"))
   end)
 end)
 

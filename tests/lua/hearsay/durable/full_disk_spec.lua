@@ -24,6 +24,9 @@ local KINDS = {
 local HANDLERS = [[
   on("put", function(body) for key = body.from, body.to do put("k" .. key, VALUE) end end)
   on("remove", function(body) for key = body.from, body.to do remove("k" .. key) end end)
+  on("move", function(body) remove("k" .. body.from) put("new" .. body.from, VALUE) end)
+  local removals = durable.keep("removals", crdt.g_counter.new())
+  on("tally", function(body) remove("k" .. body.from) removals:add(1) end)
   on("read", function() end)
 
   -- Stops a compaction in the background for good, once the file has reached a length.
@@ -70,6 +73,17 @@ end
 
 for kind in pairs(KINDS) do
   describe("a full store with a " .. kind, function()
+    it("undoes a removal that new data follows, but lets a counter count it", function()
+      local nodes = start(kind)
+      fill(nodes)
+      local before = lab.files(nodes)
+      for key = 0, 20 do
+        assert.equal(11, try(nodes, "move", key))
+      end
+      assert.same(before, lab.files(nodes))
+      assert.is_nil(try(nodes, "tally", 0))
+    end)
+
     it("takes single removals, also across restarts, and then new data", function()
       local nodes = start(kind)
       local count = fill(nodes)

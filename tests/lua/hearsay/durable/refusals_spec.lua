@@ -26,7 +26,7 @@ for _, disk in ipairs({ true, false }) do
       err = select(2, nodes:ask("n0", { type = "set", key = "k" .. count }))
     end
     assert.equal(11, err.code)
-    lab.ask(nodes, "move") -- a request that has begun to change something is not refused
+    assert.equal(11, select(2, nodes:ask("n0", { type = "move" })).code) -- its removal is undone
     for i = 1, count // 2 do
       lab.ask(nodes, "remove", { key = "k" .. i })
     end

@@ -341,7 +341,7 @@ describe("a map on a disk that is short of room", function()
   it("asks for the room of a removal only if the change adds nothing", function()
     local host, gate = compacted()
     local removals = 0
-    function gate.admit_removal() removals = removals + 1 end
+    function gate.remove() removals = removals + 1 end
     host.map:put("large", 1)
     assert.equal(0, removals)
     host.map:remove("large")

@@ -11,7 +11,7 @@ local environment = setmetatable({}, { __index = _G })
 
 local function load_module(host, name)
   local needs_node = name:find("crdt") or name:find("%.own$") or name == "hearsay.tasks"
-    or name == "hearsay.durable.shelf"
+    or name == "hearsay.durable.shelf" or name == "hearsay.durable.registry"
   if not host.modules[name] and needs_node then
     chunks[name] = chunks[name]
       or assert(loadfile(package.searchpath(name, "lua/?.lua"), "bt", environment))
@@ -39,14 +39,14 @@ local function store_map(host)
   local store = { file = { logs = disk } }
   function gate.news() has_news = true end
   function gate.can_compact() return true end
-  function gate.admit_removal() end
   function store.note_sizes() end
   function store.expect() end
-  gate.change = gate.news
+  gate.change, gate.remove = gate.news, gate.news
   host.modules["hearsay.gate"], host.modules["hearsay.durable.store"] = gate, store
   local shelf = environment.require("hearsay.durable.shelf").new("map")
   local form = host.map["hearsay.form"](host.map, shelf)
   form.chunks_key, shelf.form = "cells", form
+  environment.require("hearsay.durable.registry").assign(host.map, shelf)
 
   function store.file.next_offset(_, key) return (disk:last(key) or -1) + 1 end
   function store.commit()
@@ -79,9 +79,11 @@ end
 -- The memory is full while `host.is_memory_full` is set. `host.effects` counts the changes.
 local function new_intake(host)
   host.effects = 0
+  host.modules["hearsay.internal.undo"] = setmetatable({
+    note_change = function() host.effects = host.effects + 1 end,
+  }, { __index = require "hearsay.internal.undo" })
   return setmetatable({
     check_memory = function() assert(not host.is_memory_full, "the memory is full") end,
-    note_effect = function() host.effects = host.effects + 1 end,
   }, { __index = intake })
 end
 

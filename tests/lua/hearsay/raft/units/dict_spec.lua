@@ -129,11 +129,3 @@ describe("a dict", function()
     end
   end)
 end)
-
-it("notes that `clear` has had an effect, so that the request is no longer refused", function()
-  local host, effects = bench.host(), 0
-  host.modules["hearsay.durable.registry"] = { shelves = {} }
-  host.modules["hearsay.internal.intake"] = { note_effect = function() effects = effects + 1 end }
-  host:require("hearsay.dict").new():clear()
-  assert.equal(1, effects)
-end)

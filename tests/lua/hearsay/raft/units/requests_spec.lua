@@ -36,9 +36,9 @@ describe("a change at a Raft follower", function()
     assert.same({ {}, 0 }, { server.requests.open, server.requests.admission.count })
   end)
 
-  it("counts as an effect of its task, so that a full memory refuses no entry", function()
+  it("exempts its task, so that a full memory refuses no entry", function()
     local host, effects = bench.follower(), 0
-    function host.calls.note_effect() effects = effects + 1 end
+    function host.calls.exempt() effects = effects + 1 end
     host:change("a")
     assert.equal(1, effects)
   end)
