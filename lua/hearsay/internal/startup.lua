@@ -4,7 +4,8 @@
 ---   (node_advance in core/node/node.c).
 --- - Start: `init` has come, and the functions of `node.on_init` run. The node answers `init` as
 ---   soon as they have all returned or wait, since they may wait for nodes that start later.
----   Clients' requests wait in `startup.admit`.
+---   Clients' requests wait in `startup.admit`. So do the messages of peers while a function loads
+---   from a service: see hearsay.internal.loading.
 --- - Serve: all those functions have returned.
 ---
 --- If one of the functions raises an error, the node may lack its data, so it never serves. Its
@@ -32,15 +33,16 @@ local running = coroutine.running
 ---@field unfinished_inits table<thread, integer?> the coroutines of those that have begun, and not
 ---   returned, each with its function's place in `on_init`
 ---@field has_id boolean whether the node has taken its `init`
+---@field has_ended? boolean whether all those functions have returned, and init is answered
 local startup = { at_init = {}, loads = {}, on_init = {}, unfinished_inits = {}, has_id = false }
 
 local has_failed, first_error = false, nil -- recording them needs no memory, which may be the cause
 local start_ended = node.condition()
-local waiting_requests = 0
+local waiting_requests, waiting_peers = 0, 0 -- the first count includes the second
 local is_reported = false -- whether the node's health says that the start has not ended
 local is_answered = false -- whether the node has answered init
 local is_overdue = false -- whether the start has taken longer than a request waits
-local overdue_timer ---@type hearsay.timer?
+local loading ---@type hearsay.internal.loading? once a function has asked a service
 local has_warned = false
 
 --- For `last_on_init`: whether nothing is left to run but that function and the reply to init.
@@ -81,9 +83,7 @@ end
 -- Lets the waiting requests go on, once the last function has returned or one has failed.
 local function end_start()
   start_ended:notify()
-  if overdue_timer then
-    overdue_timer:cancel()
-  end
+  startup.has_ended = is_answered
   if has_failed then
     if is_answered then
       -- The node has already answered init, so only its exit can tell a live host of the failure.
@@ -102,6 +102,9 @@ end
 local guard = setmetatable({}, { __close = function(_, err)
   if not has_failed and (err ~= nil or startup.unfinished_inits[running()]) then
     has_failed, first_error = true, err
+  end
+  if loading then
+    loading.release(running())
   end
   if not is_starting() then
     end_start()
@@ -150,9 +153,12 @@ local function why_overdue()
     :format(line and " from " .. line or "")
 end
 
-local function report_overdue()
-  is_overdue = true
-  node.set_serving(false, why_overdue(), PART)
+-- Waits in a task, since a timer might be held.
+local function report_if_overdue()
+  if is_starting() and not start_ended:wait(MAX_WAIT) then
+    is_overdue = true
+    node.set_serving(false, why_overdue(), PART)
+  end
 end
 
 ---@return hearsay.durable.file.File
@@ -198,14 +204,14 @@ local function run_on_init(msg)
       is_reported = true
       -- A live cluster sends its clients to other nodes meanwhile.
       host.declare("lag", { part = PART, is_behind = true })
-      overdue_timer = node.after(MAX_WAIT, report_overdue)
     end
-    is_answered = true
+    is_answered, startup.has_ended = true, not is_starting()
     if has_failed then
       host.halt()
     end
     node.reply(msg, has_failed and { type = "error", code = CRASH, text = startup.failure() }
       or { type = "init_ok", takes_topology = startup.takes_topology() or nil })
+    report_if_overdue()
   end)
 end
 
@@ -223,9 +229,64 @@ function startup.is_serving()
   return not has_failed and waiting_requests == 0 and not is_starting()
 end
 
---- Makes a client's request wait until the start has ended, and earlier requests have begun.
----@return table? err the error for the reply, if the request must not run
-function startup.admit()
+--- Call this before each request that the node sends during its start.
+---@param dest any
+---@param timeout any as given to node.rpc
+---@return boolean # whether a function of on_init asks a service. If so, report its answer
+function startup.note_request(dest, timeout)
+  local task = running()
+  if not startup.unfinished_inits[task] or type(dest) ~= "string" then
+    return false
+  elseif cluster.place_of(dest) then
+    if loading then
+      loading.release(task)
+    end
+    return false
+  end
+  loading = require "hearsay.internal.loading"
+  loading.note_request(task, tonumber(timeout) or 1)
+  return true
+end
+
+--- Notes that a service has answered the running function of on_init.
+function startup.note_answer()
+  assert(loading).note_answer(running())
+end
+
+--- Whether a peer's message must go through `admit`.
+---@return boolean
+function startup.holds_peers()
+  return loading ~= nil and (waiting_peers > 0 or loading.seconds_left() > 0)
+end
+
+-- Waits until a peer's message may run. Returns false if that takes too long.
+---@return boolean
+local function wait_for_load()
+  assert(loading)
+  waiting_peers = waiting_peers + 1
+  if loading.seconds_left() == 0 then
+    node.sleep(0) -- queues it behind the messages that have just been woken
+  end
+  local has_loaded = loading.wait(MAX_WAIT)
+  waiting_peers = waiting_peers - 1
+  return has_loaded
+end
+
+-- The same for a client's request.
+---@return boolean
+local function wait_for_start()
+  if is_starting() then
+    start_ended:wait(MAX_WAIT)
+  else
+    node.sleep(0)
+  end
+  return not is_starting()
+end
+
+--- Makes a message wait for the start, and until earlier messages have begun.
+---@param is_from_peer boolean
+---@return table? err the error for the reply, if the message must not be handled
+function startup.admit(is_from_peer)
   local no_room = is_starting() and host.memory_refusal() -- the start needs the remaining memory
   if no_room then
     return no_room
@@ -233,13 +294,9 @@ function startup.admit()
     return codes.make("temporarily_unavailable", "too many requests wait for the node's start")
   end
   waiting_requests = waiting_requests + 1
-  if is_starting() then
-    start_ended:wait(MAX_WAIT)
-  else
-    node.sleep(0) -- queues it behind the requests that have just been woken
-  end
+  local may_run = (is_from_peer and wait_for_load or wait_for_start)()
   waiting_requests = waiting_requests - 1
-  local why = startup.failure() or is_starting() and why_overdue()
+  local why = startup.failure() or not may_run and why_overdue()
   if not why then
     return nil
   elseif not has_failed and not has_warned then
