@@ -191,7 +191,7 @@ static size_t random_value(struct rng *r, char *text, size_t size)
 static void model(uint64_t seed)
 {
   enum { STEPS = 3000 };
-  char(*list)[80] = malloc(STEPS * sizeof *list);
+  char (*list)[80] = malloc(STEPS * sizeof *list);
   assert_non_null(list);
   struct bytes joined = {0};
   size_t starts[STEPS];
