@@ -36,7 +36,8 @@ local function field_of(parent, key)
     local fields = parent.read()
     return type(fields) == "table" and rawget(fields, key) or nil
   end
-  return { name = parent.name == "_ENV" and tostring(key) or parent.name .. "." .. key, read = read }
+  local prefix = parent.name == "_ENV" and "" or parent.name .. "."
+  return { name = prefix .. key, read = read }
 end
 
 -- Searches a variable, and then the tables in it, the nearest first. It leaves out modules and

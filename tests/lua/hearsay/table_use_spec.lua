@@ -148,8 +148,8 @@ describe("the rule for objects", function()
     local codes = { "json.encode(set)", "seen.new(set)", "dict.new():set('k', { set })",
       "return #grown.elements", "error(select(2, pcall(d.get, d, 'k')), 0)" }
     local results = run([[local set, d = durable.keep("s", seen.new()), durable.keep("d", ]]
-      .. [[dict.new()) local grown = durable.keep("g", crdt.g_set.new()) local function fill() end]],
-      codes, false, true)
+      .. [[dict.new()) local grown = durable.keep("g", crdt.g_set.new()) ]]
+      .. "local function fill() end", codes, false, true)
     for i, result in ipairs(results) do
       assert.matches("loaded at init", result.error or codes[i])
     end
