@@ -64,6 +64,49 @@ function inputs.kafka_poll(i)
   return ('"type":"poll","offsets":{"%d":%d}'):format(i % 10, i % 100)
 end
 
+function inputs.add_delta(i)
+  return ('"type":"add","delta":%d'):format(i % 5)
+end
+
+function inputs.add_element(i)
+  return ('"type":"add","element":%d'):format(i)
+end
+
+-- A number below `limit` that looks random, and is the same in each run.
+local function scattered(i, limit)
+  return (i * 0x9e3779b97f4a7c15 >> 33) * 0x2545f491 // 1024 % limit
+end
+
+-- Returns the body of a transaction of one to four operations, of which half are reads.
+local function transaction(i, write, first_key, keys)
+  local operations = {}
+  for k = 1, 1 + scattered(i, 4) do
+    local key = first_key + scattered(8 * i + k, keys)
+    operations[k] = scattered(8 * i + k + 4, 2) == 0 and ('["r",%d,null]'):format(key)
+      or ('["%s",%d,%d]'):format(write, key, i)
+  end
+  return ('"type":"txn","txn":[%s]'):format(table.concat(operations, ","))
+end
+
+function inputs.txn(i)
+  return transaction(i, "w", 0, 1000)
+end
+
+-- Its keys move on, as Maelstrom's do, so that the lists stay short.
+function inputs.txn_append(i)
+  return transaction(i, "append", i // 10, 10)
+end
+
+-- Sets and gets of 20,000 small records, in turn.
+function inputs.records(i)
+  local user = scattered(i, 20000)
+  if i % 2 == 0 then
+    return ('"type":"get","key":"user%d"'):format(user)
+  end
+  return ('"type":"set","key":"user%d","value":{"name":"User %d","age":%d,'
+    .. '"email":"u%d@example.org","tags":["a","b"]}'):format(user, user, i % 90, user)
+end
+
 local first -- request
 
 --- The number of a node's first request, with the seed that nodes have here. It is not 1: a node

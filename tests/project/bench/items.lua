@@ -5,7 +5,11 @@
 --   prepare    so many messages come first and are not measured, count then are
 --   script     for ./node, with its arguments; plain: the same under tests/project/bench/plain
 --   peer       the aim beside peer.js, in times its speed; true: it has none
---   has_disk   our node gets an empty folder for its data, while the baselines keep nothing
+--   kind       the argument with which peer.js chooses its handlers
+--   has_disk   our node gets an empty folder for its data; the baselines keep nothing, unless the
+--              kind is "sqlite"
+--   is_alone   the node has no peers
+--   mode       of measure.c; by default "feed"
 --   asks       whether it asks other nodes: the plain one is told where its numbers are to begin
 --   unit       of the figure: us a message, or a rate; each: so many of them a message is
 --   target     the aim, in times the baseline; least: in units
@@ -23,6 +27,18 @@ local function read_bytes(values)
   end
   return bytes
 end
+
+-- An ordinary request of a solution or of an object, on a node without peers.
+local function request(name, script, input, kind, more)
+  local item = { name = "a request: " .. name, script = script, input = "alone_" .. input,
+    body = inputs[input], kind = kind, count = 60000, is_alone = true, peer = true }
+  for field, value in pairs(more or {}) do
+    item[field] = value
+  end
+  return item
+end
+
+local OBJECT = "tests/project/bench/scripts/object.lua "
 
 return {
   { name = "echo", input = "echo", body = inputs.echo, count = 150000,
@@ -55,5 +71,26 @@ return {
     target = 2.5 },
   { name = "timers, a sleep", input = "timers", body = inputs.timers, prepare = 0, count = 1001,
     each = 100000 / 1001, script = "tests/project/bench/scripts/timers.lua", plain = "timers.lua" },
+  request("3b", "challenges/broadcast_3b.lua topology=total", "broadcast"),
+  request("3c", "challenges/broadcast_3c.lua topology=total", "broadcast"),
+  request("3d", "challenges/broadcast_3d.lua", "broadcast"),
+  request("3e", "challenges/broadcast_3e.lua", "broadcast"),
+  request("4", "challenges/g_counter_4.lua", "add_delta", "counter"),
+  request("pn-counter", "challenges/pn_counter.lua", "add_delta", "counter"),
+  request("g-set", "challenges/g_set.lua", "add_element", "g_set"),
+  request("5c", "challenges/kafka_5c.lua", "kafka_send"),
+  request("6a", "challenges/txn_6a.lua", "txn", "txn", { peer = 1 / 0.8 }),
+  request("6b", "challenges/txn_6b.lua", "txn", "stamped_txn"),
+  request("6c", "challenges/txn_6c.lua", "txn", "stamped_txn"),
+  request("lin-kv", "challenges/lin_kv.lua window=0", "kv_write", "kv",
+    { count = 20000, mode = "clients" }),
+  request("txn-list-append", "challenges/txn_list_append.lua window=0", "txn_append", "txn",
+    { count = 20000, mode = "clients" }),
+  request("dict", OBJECT .. "dict", "records", "dict", { peer = 1 / 0.5 }),
+  request("dict on disk", OBJECT .. "dict", "records", "sqlite",
+    { has_disk = true, mode = "clients", peer = 1 / 0.5 }),
+  request("crdt.map", OBJECT .. "map", "records", "map"),
+  request("lww_register", OBJECT .. "lww_register", "records", "lww_register"),
+  request("or_set", OBJECT .. "or_set", "add_element", "or_set"),
 }
 

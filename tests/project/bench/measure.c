@@ -3,6 +3,7 @@
  *
  *   measure feed INPUT PROGRAM ..      the whole input at once; the output goes to /dev/null
  *   measure pingpong INPUT PROGRAM ..  each line when the one before it has been answered
+ *   measure clients INPUT PROGRAM ..   the same for 64 lines at a time; an error reply fails
  *   measure idle INPUT PROGRAM ..      the input, and then silence for a while
  *   measure family - PROGRAM ..        no input; the time of all its descendants too
  *
@@ -23,7 +24,7 @@
 #include <sys/prctl.h>
 #endif
 
-enum { SETTLE_MS = 200, IDLE_MS = 500 };
+enum { SETTLE_MS = 200, IDLE_MS = 500, CLIENTS = 64 };
 
 struct child {
   pid_t pid;
@@ -199,6 +200,47 @@ static void pingpong(const char *input, char **words)
   free(latencies);
 }
 
+/* Sends up to `count` lines with one write. Returns how many. */
+static size_t send_lines(const struct child *c, FILE *lines, size_t count)
+{
+  static char text[CLIENTS << 10];
+  size_t sent = 0, length = 0;
+  for (; sent < count && fgets(text + length, 1 << 10, lines) != nullptr; sent++)
+    length += strlen(text + length);
+  send_line(c, text, length);
+  return sent;
+}
+
+/* Waits for some output, and returns how many lines it ends. */
+static size_t await_lines(const struct child *c)
+{
+  static char text[1 << 16];
+  const ssize_t length = read(c->from, text, sizeof text - 1);
+  if (length <= 0)
+    fail("the program has not answered");
+  text[length] = '\0';
+  if (strstr(text, "\"type\":\"error\"") != nullptr)
+    fail(text);
+  size_t count = 0;
+  for (const char *end = text; (end = strchr(end, '\n')) != nullptr; end++)
+    count++;
+  return count;
+}
+
+static void clients(const char *input, char **words)
+{
+  FILE *lines = open_lines(input);
+  struct child c = spawn_with_pipes(words);
+  size_t waiting = send_lines(&c, lines, 1); /* init */
+  while (waiting > 0) {
+    waiting -= await_lines(&c);
+    waiting += send_lines(&c, lines, CLIENTS - waiting);
+  }
+  const struct rusage usage = finish(&c);
+  (void)fclose(lines);
+  printf("{\"cpu_s\":%.9f}\n", seconds(usage.ru_utime) + seconds(usage.ru_stime));
+}
+
 static void pause_ms(long ms)
 {
   struct timespec t = {ms / 1000, ms % 1000 * 1000000};
@@ -272,13 +314,17 @@ int main(int argc, char **argv)
   static const struct {
     const char *name;
     void (*run)(const char *input, char **words);
-  } modes[] = {{"feed", feed}, {"pingpong", pingpong}, {"idle", idle}, {"family", family}};
+  } modes[] = {{"feed", feed},
+               {"pingpong", pingpong},
+               {"clients", clients},
+               {"idle", idle},
+               {"family", family}};
   (void)signal(SIGPIPE, SIG_IGN);
   for (size_t i = 0; i < sizeof modes / sizeof *modes; i++)
     if (argc >= 4 && strcmp(argv[1], modes[i].name) == 0) {
       modes[i].run(argv[2], argv + 3);
       return 0;
     }
-  fputs("usage: measure feed|pingpong|idle|family INPUT PROGRAM [ARGUMENT ...]\n", stderr);
+  fputs("usage: measure feed|pingpong|clients|idle|family INPUT PROGRAM [ARGUMENT ...]\n", stderr);
   return 2;
 }

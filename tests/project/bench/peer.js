@@ -1,5 +1,11 @@
 // peer.js - the node that `make bench` compares ours with: the plain Node.js program that a user
 // would write instead. It answers all the lines of a chunk of input with one write.
+//
+//   node peer.js KIND FOLDER
+//
+// KIND chooses further handlers from peer_kinds.js. Only "sqlite" uses the folder.
+
+const kinds = require("./peer_kinds.js");
 
 const POLLED = 100; // entries of a key in the reply to a poll
 
@@ -40,6 +46,9 @@ const handlers = {
   },
 };
 
+const kind = kinds[process.argv[2]]?.(process.argv[3]);
+Object.assign(handlers, kind?.handlers);
+
 /** @param {string} line @returns {string} */
 function answer(line) {
   const { src, body: request } = JSON.parse(line);
@@ -53,6 +62,8 @@ process.stdin.setEncoding("utf8").on("data", (chunk) => {
   const lines = (unfinished + chunk).split("\n");
   unfinished = lines.pop() ?? "";
   let replies = "";
+  kind?.begin?.();
   for (const line of lines) replies += answer(line);
+  kind?.commit?.();
   process.stdout.write(replies);
 });

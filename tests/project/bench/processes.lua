@@ -1,12 +1,12 @@
 -- Nodes as processes: what a message costs ./node, beside the obvious loop in plain Lua, and
 -- beside Node.js. build/.../measure runs them and reads the meter. HEARSAY names an executable to
--- measure in place of ./node, such as that of the tarball.
+-- measure in place of ./node, such as that of the tarball. ROUNDS says how often each runs.
 
 local inputs = require "inputs"
 local items = require "items"
 local sample = require "sample"
 
-local ROUNDS = 9
+local ROUNDS = tonumber(os.getenv("ROUNDS")) or 9
 local NODE = os.getenv("HEARSAY") and os.getenv("HEARSAY") .. " node" or "./node"
 
 local processes = {}
@@ -17,9 +17,11 @@ local function programs(bench, item)
     plain = plain .. " " .. inputs.first_request(bench.folder)
   end
   local disk = item.has_disk and ("--data %s/data "):format(bench.folder) or ""
+  local peer = ("node tests/project/bench/peer.js %s %s/data"):format(item.kind or "basic",
+    bench.folder)
   return {
     { name = "node", command = NODE .. " --seed 1 " .. disk .. item.script },
-    { name = "peer", command = item.peer and "node tests/project/bench/peer.js" },
+    { name = "peer", command = item.peer and peer },
     { name = "plain", command = plain },
   }
 end
@@ -46,12 +48,12 @@ local function per_message(bench, item)
   local before = item.prepare or 0
   local counts, all = { node = item.count, peer = item.count, plain = item.fewer or item.count }, {}
   for name, count in pairs(counts) do
-    all[name] = inputs.write(bench.folder, item.input, before + count, item.body)
+    all[name] = inputs.write(bench.folder, item.input, before + count, item.body, item.is_alone)
   end
-  local part = inputs.write(bench.folder, item.input, before, item.body)
+  local part = inputs.write(bench.folder, item.input, before, item.body, item.is_alone)
   local function seconds(input, command)
     assert(os.execute(("rm -rf %s/data"):format(bench.folder)))
-    return bench.measure("feed", input, command).cpu_s
+    return bench.measure(item.mode or "feed", input, command).cpu_s
   end
   return compare(bench, item, ROUNDS, function(command, name)
     return (seconds(all[name], command) - seconds(part, command)) / counts[name] * 1e6
@@ -110,11 +112,28 @@ local function ping_pong(bench)
     figure = medians.node, baseline = medians.plain })
 end
 
+-- The script fills a dict, clears it, and notes the CPU time between the requests that follow.
+local function clear(bench)
+  local result = bench.folder .. "/pause.txt"
+  local lines = inputs.write(bench.folder, "clear", 3000, function(i)
+    return ('"type":"%s"'):format(i <= 1000 and "fill" or i == 1001 and "clear" or "set")
+  end, true)
+  assert(os.execute(("rm -rf %s/data"):format(bench.folder)))
+  bench.measure("pingpong", lines, ("%s --data %s/data tests/project/bench/scripts/clear.lua 2>%s")
+    :format(NODE, bench.folder, result))
+  local file <close> = assert(io.open(result))
+  bench.report({ group = "processes", name = "clear of 1e6 items, longest pause", unit = "ms",
+    figure = tonumber(file:read("a"):match(".*pause (%S+)")) * 1e3, most = 20 })
+end
+
 function processes.run(bench)
   for _, item in ipairs(items) do
     if bench.wants(item.name .. (item.peer and ", Node.js" or "")) then
       throughput(bench, item)
     end
+  end
+  if bench.wants("clear of 1e6 items") then
+    clear(bench)
   end
   if bench.wants("start-up") then
     start_up(bench)
