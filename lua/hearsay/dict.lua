@@ -28,6 +28,7 @@ local core = require "hearsay.dict_core"
 local digest = require "hearsay.digest"
 local expect = require "hearsay.internal.expect"
 local intake = require "hearsay.internal.intake"
+local json = require "hearsay.json"
 local registry = require "hearsay.durable.registry"
 local table_use = require "hearsay.internal.table_use"
 
@@ -114,7 +115,7 @@ end
 ---
 ---     local users = dict.new()
 ---
----     node.on("admins", function(msg) -- one page of a long list
+---     node.on("admins", { after = "string?" }, function(msg) -- one page of a long list
 ---       local names = json.array()
 ---       for name in users:scan("admin:", msg.body.after) do
 ---         table.insert(names, name)
@@ -126,6 +127,9 @@ end
 ---@param after? string visits only the keys after this one, which need not exist
 ---@return fun(): string?, any
 function Dict:scan(prefix, after)
+  if after == json.null then -- a client's way to ask for the first page
+    after = nil
+  end
   expect.that("dict:scan", prefix == nil or type(prefix) == "string", "a prefix, a string", prefix)
   expect.that("dict:scan", after == nil or type(after) == "string",
     "a key to begin after, a string", after)
@@ -159,8 +163,10 @@ function Dict:_track_checksum()
   end
 end
 
---- Removes all keys.
-function Dict:clear()
+--- Removes all keys. It refuses an argument in every host, since that may be meant as a prefix.
+function Dict:clear(...)
+  expect.that("dict:clear", select("#", ...) == 0, "no argument", (...),
+    "To remove some keys, `scan` them and `set` each to nil")
   if registry.shelves[self] then
     registry.shelves[self]:note_clear()
   end

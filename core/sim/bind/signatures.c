@@ -68,7 +68,6 @@ static const struct signature hearsay_dict[] = {
   {"dict:set", 2, "Dict:set", nullptr},
   {"dict:scan", 2, "Dict:scan", nullptr},
   {"dict:parts", 0, "Dict:parts", nullptr},
-  {"dict:clear", 0, "Dict:clear", nullptr},
   {"dict:add", 1, "Dict:add", nullptr},
   {}};
 

@@ -102,11 +102,14 @@ end
 ---   that the library's reads of them cost no call
 function table_use.restrict(class, optional)
   local name, refusals = class.__name, table_use.refusals
+  local own_fields = {} -- the keys that were added before init. They may be nil later
   for _, field in ipairs(optional or {}) do
     class[field] = false
   end
   class.__newindex = class.__newindex or function(object, key, value)
-    if rawget(class, key) ~= false and type(value) ~= "function" and has_had_init() then
+    if not has_had_init() then
+      own_fields[key] = true
+    elseif rawget(class, key) ~= false and type(value) ~= "function" and not own_fields[key] then
       refusals.__newindex(name)
     end
     rawset(object, key, value)
@@ -123,7 +126,8 @@ function table_use.restrict(class, optional)
     require("hearsay.internal.lost_changes")(class, ADVICE[name].write)
   end
   setmetatable(class, { __index = function(_, key)
-    if type(key) ~= "string" or not key:find("^__") then -- busted looks for `__eq` in a class
+    local is_metamethod = type(key) == "string" and key:find("^__") -- busted looks for `__eq`
+    if not is_metamethod and not own_fields[key] then
       refusals.__index(name, key)
     end
   end })

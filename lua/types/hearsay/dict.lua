@@ -51,7 +51,7 @@ function a_dict:set(key, value) end
 ---
 ---    local users = dict.new()
 ---
----    node.on("admins", function(msg) -- one page of a long list
+---    node.on("admins", { after = "string?" }, function(msg) -- one page of a long list
 ---      local names = json.array()
 ---      for name in users:scan("admin:", msg.body.after) do
 ---        table.insert(names, name)
@@ -70,7 +70,7 @@ function a_dict:scan(prefix, after) end
 ---@return fun(): table<string, any>?
 function a_dict:parts() end
 
----Removes all keys.
+---Removes all keys. It refuses an argument in every host, since that may be meant as a prefix.
 function a_dict:clear() end
 
 ---Sets every key and value of a part that `parts` returned.

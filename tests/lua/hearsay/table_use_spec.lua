@@ -171,6 +171,17 @@ describe("the rule for objects", function()
     assert.same({ "shop", "likes" }, { results[2].value, results[3].value })
   end)
 
+  it("lets a handler set such a label to nil, read it, and set it again", function()
+    local nodes = lab.start([[local it = crdt.g_counter.new()
+      it.last = false
+      on("go", function()
+        it.last = nil
+        it.last = it.last or 5
+        return it.last
+      end)]])
+    assert.equal(5, lab.ask(nodes, "go"))
+  end)
+
   it("lets the library look for optional methods through a script's wrapper", function()
     local nodes = lab.start([[local inner = crdt.g_counter.new()
       local it = durable.keep("it", setmetatable({}, { __index = function(_, name)

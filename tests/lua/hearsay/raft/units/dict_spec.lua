@@ -103,8 +103,15 @@ describe("a dict", function()
       assert.same(keys, keys_of(map:scan("tea:", after or nil)))
     end
     assert.same({ "teb" }, keys_of(map:scan(nil, "tea:b")))
+    assert.same({ "teb" }, keys_of(map:scan("teb", require("hearsay.json").null)))
     assert.error_matches(function() map:scan(7) end, "dict:scan: expected a prefix")
     assert.error_matches(function() map:scan("", 7) end, "dict:scan: expected a key")
+  end)
+
+  it("does not take an argument of `clear` for a wish to remove all keys", function()
+    local map = with_keys("a", "b")
+    assert.error_matches(function() map:clear("a") end, "dict:clear: expected no argument")
+    assert.equal(2, #map)
   end)
 
   it("scans the keys as they were, while the loop changes them", function()
