@@ -5,10 +5,8 @@
 
 #include <math.h>
 
-enum {
-  MAX_ESCAPE = 6, /* the most bytes of JSON for one byte of a string */
-  MAX_SCALAR = 26 /* the most bytes of JSON for a number, or for a value's punctuation */
-};
+/* The most bytes of JSON for one byte of a string, and for a number or a value's punctuation. */
+static constexpr double MAX_ESCAPE = 6, MAX_SCALAR = 26;
 
 /* The results of `weigh` that are no length. */
 constexpr double TOO_DEEP = -1;
