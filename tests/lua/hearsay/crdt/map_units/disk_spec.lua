@@ -381,6 +381,16 @@ describe("a map on a disk that is short of room", function()
     assert.equal(2, notes)
   end)
 
+  it("announces the chunks of a change to the store, but not those of a compaction", function()
+    local host, chunks = start(), 0
+    host.modules["hearsay.durable.store"].expect = function() chunks = chunks + 1 end
+    lab.fill(host.map, 16, LARGE)
+    host.replica:save()
+    assert.equal(4, chunks)
+    host.map.disk:rewrite()
+    assert.equal(4, chunks)
+  end)
+
   it("can compact at once, which ends the compaction under way", function()
     local host, waits = start(), 0
     function host.node.sleep()

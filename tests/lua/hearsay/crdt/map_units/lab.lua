@@ -76,11 +76,15 @@ local function store_map(host)
   return { save = function() assert(form:sync()) end }
 end
 
--- The memory is full while `host.is_memory_full` is set. `host.effects` counts the changes.
+-- The memory is full while `host.is_memory_full` is set. `host.effects` counts the changes,
+-- which may be undone while `host.needs_notes` is set.
 local function new_intake(host)
   host.effects = 0
   host.modules["hearsay.internal.undo"] = setmetatable({
-    note_change = function() host.effects = host.effects + 1 end,
+    note_change = function()
+      host.effects = host.effects + 1
+      return host.needs_notes
+    end,
   }, { __index = require "hearsay.internal.undo" })
   return setmetatable({
     check_memory = function() assert(not host.is_memory_full, "the memory is full") end,
