@@ -6,7 +6,8 @@
 #include <math.h>
 
 /* The most bytes of JSON for one byte of a string, and for a number or a value's punctuation. */
-static constexpr double MAX_ESCAPE = 6, MAX_SCALAR = 26;
+static constexpr double MAX_ESCAPE = 6;
+static constexpr double MAX_SCALAR = 26;
 
 /* The results of `weigh` that are no length. */
 constexpr double TOO_DEEP = -1;
