@@ -56,7 +56,7 @@ const struct declaration_kind declaration_kinds[] = {
   /* The script has loaded hearsay.kv or hearsay.tso. */
   {"uses services", LIVE, {}},
   /* The script wants live_stop when a drain begins, and replies once the program may end. */
-  {"takes live_stop", LIVE, {}},
+  {"takes live_stop", SIM | LIVE | AS_STATE, {}},
 
   /* --- the script's graph --- */
 

@@ -125,6 +125,7 @@ struct member {
 
   /* Evidence for why a reply did not come. The lines are cut to QUOTED_BYTES. */
   int64_t wrote_us;        /* when it last wrote a whole line; 0: never */
+  int64_t read_us;         /* when its script last got a line; 0: never */
   struct bytes unfinished; /* what it wrote after that line, without a newline */
   struct bytes to_itself;  /* the first message that it addressed to itself */
   const char *early_to;    /* the first node that it wrote to before that one had its init */
@@ -147,6 +148,13 @@ void member_stop_engine(void);
 
 /* The in-process node behind a member; NULL when it does not run, or is a program. */
 struct node *member_node(const struct member *m);
+
+/* The steps of a clean stop, for a member whose in-process node runs. sim/bind/world_stop.c
+ * describes them. */
+void member_refuse_clients(struct member *m);
+bool member_owes_replies(const struct member *m);
+void member_close_input(struct member *m);
+void member_exit(struct member *m);
 
 /* Begins to record the steps of that node, if it runs and is not being recorded. */
 void member_record_steps(struct member *m);

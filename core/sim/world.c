@@ -29,6 +29,13 @@ struct world *world_new(const struct world_options *options, struct error *e)
   return w;
 }
 
+static void free_words(struct member *m)
+{
+  for (; m->word_count > 0; m->word_count--)
+    free(m->words[m->word_count - 1]);
+  free(m->words);
+}
+
 static void free_member(struct member *m)
 {
   m->disk.alarm = nullptr;
@@ -38,9 +45,7 @@ static void free_member(struct member *m)
   bytes_free(&m->disk.log_borders);
   bytes_free(&m->disk.trace);
   bytes_free(&m->failed_task);
-  for (int i = 0; i < m->word_count; i++)
-    free(m->words[i]);
-  free(m->words);
+  free_words(m);
   bytes_free(&m->log);
   bytes_free(&m->log_marks);
   bytes_free(&m->unfinished);
@@ -350,8 +355,9 @@ static void deliver(void *ctx, struct slice line)
 
 /* --- members ------------------------------------------------------------ */
 
-static int copy_words(struct member *m, int count, char *const *words)
+int world_set_words(struct member *m, int count, char *const *words)
 {
+  free_words(m);
   m->words = calloc((size_t)count + 1, sizeof *m->words);
   if (m->words == nullptr)
     return -1;
@@ -376,7 +382,7 @@ int world_add_node(struct world *w, struct slice id, struct member_kind kind, in
   m->group = kind.group;
   m->is_server = kind.is_server;
   m->world = w;
-  if (copy_words(m, word_count, words) != 0 ||
+  if (world_set_words(m, word_count, words) != 0 ||
       (m->endpoint = network_add(&w->network, ENDPOINT_NODE, id, deliver, m)) == nullptr) {
     free_member(m);
     return error_set(e, "out of memory");

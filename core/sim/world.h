@@ -108,6 +108,10 @@ void world_free(struct world *w);
 [[nodiscard]] int world_add_node(struct world *w, struct slice id, struct member_kind kind,
                                  int word_count, char *const *words, struct error *e);
 
+/* Gives a node that is down other words for its later starts. Returns 0, or -1 on out of memory, and
+ * then the node must not be started. */
+[[nodiscard]] int world_set_words(struct member *m, int count, char *const *words);
+
 /* A node (sim/member.h), or NULL. */
 struct member *world_find(const struct world *w, struct slice id);
 

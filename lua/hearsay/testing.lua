@@ -1,6 +1,6 @@
 --- A simulated cluster for tests of your own script: start nodes in virtual time, send them
--- requests, cut the network, drop or hold messages, kill nodes, let time pass, and look at the
--- messages.
+-- requests, cut the network, drop or hold messages, kill nodes, deploy another script, let time
+-- pass, and look at the messages.
 --
 --     local testing = require "hearsay.testing"
 --
@@ -24,6 +24,7 @@
 local c_module = require "sim.program.c_module"
 local check = require "sim.diagnosis.spec_mistakes"
 local clusters = require "sim.run.cluster"
+local drain = require "sim.run.drain"
 local expect = require "hearsay.internal.expect"
 local failure = require "hearsay.internal.failure"
 local fidelity = require "sim.diagnosis.fidelity"
@@ -49,6 +50,7 @@ local sorted = require "hearsay.sorted"
 local spec_failures = require "sim.diagnosis.spec_failures"
 local spec_graphs = require "sim.run.spec_graphs"
 local spec_holds = require "sim.diagnosis.spec_holds"
+local take_options = require "hearsay.take_options"
 local worlds = require "hearsay.world"
 
 local Nodes = {}
@@ -68,16 +70,15 @@ function testing.ids(n)
 end
 
 -- The words of the option args: a list, a map such as { window = 1 }, both, or one word.
-local function words_of(args)
+local function words_of(where, args)
   if type(args) ~= "table" then
-    expect.that("testing.start", not args or type(args) == "string", "a list or a map as args",
-      args)
+    expect.that(where, not args or type(args) == "string", "a list or a map as args", args)
     return type(args) == "string" and { args } or {}
   end
   local words, named = lists.append({}, args), {}
   for name, value in pairs(args) do
     if not words[name] then
-      expect.that("testing.start", type(name) == "string" and parameters.is_plain(value),
+      expect.that(where, type(name) == "string" and parameters.is_plain(value),
         "a string, a number or a boolean for the argument " .. tostring(name), value)
       named[name] = tostring(value)
     end
@@ -207,6 +208,21 @@ local function check_options(where, options)
     'a list of services, each from require("sim.workloads").service', services)
 end
 
+-- Returns the path of a script that is given by its path or its source. Closing the second result
+-- removes the file that was written for a source.
+local function file_of(script)
+  if script:find("^[^\n]+%.lua$") then
+    local found = worlds.find_script(script) or script -- our challenges, from any folder
+    inputs.note(found) -- for `watch`; the nodes record only the files that a script loads
+    return found, nil
+  end
+  local path = os.tmpname()
+  local file = assert(io.open(path, "w"))
+  file:write(script)
+  file:close()
+  return path, scope.on_exit(function() os.remove(path) end)
+end
+
 --- Loads a script into the nodes of a new cluster; no message is sent yet.
 -- @tparam string script its source, or its path: one line that ends with .lua. Only a node whose
 --   script has a path can be restarted
@@ -216,22 +232,9 @@ end
 -- @treturn[2] string why the script does not load
 function testing.load(script, options)
   check_options("testing.load", options)
-  local path = script
-  if not script:find("^[^\n]+%.lua$") then
-    path = os.tmpname()
-    local file = assert(io.open(path, "w"))
-    file:write(script)
-    file:close()
-  end
-  local found = worlds.find_script(path) or path -- our challenges, from any folder
-  if path == script then
-    inputs.note(found) -- for `watch`; the nodes record only the files that a script loads
-  end
-  local command = lists.append({ found }, words_of(options.args))
+  local path, _ <close> = file_of(script)
+  local command = lists.append({ path }, words_of("testing.start", options.args))
   local cluster, message = failure.catch(plan_cluster, command, options)
-  if path ~= script then
-    os.remove(path)
-  end
   return cluster, message
 end
 
@@ -299,7 +302,7 @@ end
 function testing.start(script, options)
   options = options or {}
   check_options("testing.start", options)
-  local args = words_of(options.args)
+  local args = words_of("testing.start", options.args)
   local why_unread = script_files.why_unread(script, args, script_files.read)
   warn(why_unread)
   local nodes = options.nodes or 1
@@ -540,27 +543,90 @@ function Nodes:release(hold)
   self:run(0)
 end
 
+-- Warns, once, if the nodes are about to lose objects that the script means to keep.
+local function warn_without_disk(self, verb)
+  if self.may_lack_disk and self.world:declarations("kept without a disk")[1] then
+    self.may_lack_disk = false
+    warn(("a %s node forgets the objects of durable.keep, since it has no disk. Give the "
+      .. "script the argument durable=true, or durable=false if you mean that"):format(verb))
+  end
+end
+
 --- Ends a node as a power failure would. Its disk keeps synced data, and a random prefix of later
 -- writes.
 -- @tparam string|{string,...} id or several
 function Nodes:kill(id, ...)
-  if self.may_lack_disk and self.world:declarations("kept without a disk")[1] then
-    self.may_lack_disk = false
-    warn("a killed node forgets the objects of durable.keep, since it has no disk. Give the "
-      .. "script the argument durable=true, or durable=false if you mean that")
-  end
+  warn_without_disk(self, "killed")
   for _, one in ipairs(node_ids(self, "nodes:kill", id, ...)) do
     self.world:kill(one)
   end
 end
 
---- Starts a node that was killed. It has only its disk.
--- @tparam string|{string,...} id or several
-function Nodes:start(id, ...)
-  for _, one in ipairs(node_ids(self, "nodes:start", id, ...)) do
-    self.cluster:restart(one)
+--- Stops a node cleanly, as SIGTERM does on a real machine, and lets time pass until it has ended.
+-- It refuses clients, has up to 9 s to hand over, and keeps all its writes.
+-- @tparam string|{string,...} id or several, which stop at the same time
+function Nodes:stop(id, ...)
+  local ids = node_ids(self, "nodes:stop", id, ...)
+  for _, one in ipairs(ids) do
+    expect.that("nodes:stop", self.world:is_running(one), "a node that runs", one)
   end
+  warn_without_disk(self, "stopped")
+  assert(self.cluster:await(function(done)
+    for _, one in ipairs(ids) do
+      drain.begin(self.cluster, one, drain.LIMIT, done)
+    end
+  end, drain.LIMIT + drain.LAST_SECONDS + 1, #ids))
+  check(self)
+end
+
+local CHANGE = { script = { "string" }, args = { "table" } }
+
+-- Splits the arguments of `start` and `restart` into the ids, and the change that may follow them.
+local function ids_and_change(self, where, ...)
+  local given, change = { ... }, {}
+  local last = given[#given]
+  if given[2] and type(last) == "table" and last[1] == nil then
+    change = take_options(where, CHANGE, table.remove(given))
+    change.args = change.args and words_of(where, change.args)
+  end
+  return node_ids(self, where, table.unpack(given)), change
+end
+
+-- Starts nodes that are down. A node whose new script does not load keeps its former command.
+local function start_nodes(self, ids, change)
+  local cluster = self.cluster
+  local path, temporary
+  if change.script then
+    path, temporary = file_of(change.script)
+  end
+  local _ <close> = temporary
+  for _, id in ipairs(ids) do
+    local former = cluster:command_of(id)
+    if change.script or change.args then
+      cluster.commands[id] = lists.append({ path or former[1] },
+        change.args or { table.unpack(former, 2) })
+    end
+    local _, why = failure.catch(cluster.restart, cluster, id)
+    if why then
+      cluster.commands[id] = former
+      error(why, 3)
+    end
+  end
+  local command = change.args and ids[1] and cluster:command_of(ids[1])
+  warn(command and script_files.why_unread(command[1], change.args, script_files.read))
   self:run(0)
+end
+
+--- Starts a node that was killed or stopped. It has only its disk. This deploys a script:
+--
+--     nodes:stop("n0")
+--     nodes:start("n0", { script = "new.lua", args = { quota = 5 } })
+-- @tparam string|{string,...} id or several
+-- @tparam[opt] table change another `script`, other `args`, or both, as for testing.start. They
+--   also hold for the node's later restarts. What you leave out stays as the node last had it
+-- @raise if the script does not load
+function Nodes:start(id, ...)
+  start_nodes(self, ids_and_change(self, "nodes:start", id, ...))
 end
 
 --- Pauses a node. Messages to it wait.
@@ -626,9 +692,11 @@ end
 
 --- Kills a node and starts it again at the same instant.
 -- @tparam string|{string,...} id or several
+-- @tparam[opt] table change another `script` or other `args`, as for `start`
 function Nodes:restart(id, ...)
-  self:kill(id, ...)
-  self:start(id, ...)
+  local ids, change = ids_and_change(self, "nodes:restart", id, ...)
+  self:kill(ids)
+  start_nodes(self, ids, change)
 end
 
 --- The names of the files on a node's disk, sorted.

@@ -91,7 +91,8 @@ local function files_of(name)
       "core/sim/bind/world_measures.c", "core/sim/bind/world_network.c",
       "core/sim/bind/world_traffic.c",
       "core/sim/bind/world_search.c", "core/sim/bind/world_servers.c",
-      "core/sim/bind/world_disks.c", "core/sim/bind/world_dump.c" }
+      "core/sim/bind/world_disks.c", "core/sim/bind/world_dump.c",
+      "core/sim/bind/world_stop.c" }
   end
   local path = name:gsub("%.", "/")
   for _, candidate in ipairs({ "lua/hearsay/" .. path .. ".lua",

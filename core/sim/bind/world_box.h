@@ -27,6 +27,12 @@ struct member *world_check_node(lua_State *L);
 /* The node, service or client whose name is this argument. Raises. */
 struct endpoint *world_check_endpoint(lua_State *L, struct box *b, int argument);
 
+enum { WORLD_WORDS_MAX = 64 };
+
+/* Fills `words` from the list at this argument, and returns their number. It pushes the strings, so
+ * they stay valid. Raises. */
+int world_check_words(lua_State *L, int argument, char *words[static WORLD_WORDS_MAX]);
+
 /* Pushes an event that calls the function at `index` once, when somebody schedules it. The world at
  * 1 keeps it until then. Raises. */
 struct event *world_push_event(lua_State *L, struct box *b, int index);
@@ -47,6 +53,6 @@ static inline void set_count(lua_State *L, const char *field, uint64_t count)
 /* Methods of world_control.c and the other files of that name. */
 extern const luaL_Reg world_control_methods[], world_disks_methods[], world_dump_methods[],
   world_evidence_methods[], world_measures_methods[], world_network_methods[],
-  world_search_methods[], world_servers_methods[], world_traffic_methods[];
+  world_search_methods[], world_servers_methods[], world_stop_methods[], world_traffic_methods[];
 
 #endif

@@ -98,13 +98,21 @@ static int is_running(lua_State *L)
 
 /*** Starts a node that was killed. It has only its disk, and needs an init.
  * @tparam string id
+ * @tparam[opt] {string,...} words what it runs from now on, as for `add_node`
  * @treturn[1] boolean true
  * @treturn[2] nil
  * @treturn[2] string what is wrong with the script */
 static int start_node(lua_State *L)
 {
+  struct member *m = world_check_node(L);
+  if (!lua_isnoneornil(L, 3) && !m->is_running) {
+    char *words[WORLD_WORDS_MAX];
+    const int count = world_check_words(L, 3, words);
+    if (world_set_words(m, count, words) != 0)
+      return luaL_error(L, "out of memory");
+  }
   struct error e;
-  return bind_push_result(L, world_start(world_check_node(L), &e), &e);
+  return bind_push_result(L, world_start(m, &e), &e);
 }
 
 static struct disk *check_disk(lua_State *L)

@@ -4,6 +4,8 @@
 #include "node/tasks/task_errors.h"
 #include "sim/world.h"
 
+#include <inttypes.h>
+
 static bool is_client(const struct world *w, struct slice name)
 {
   const struct endpoint *endpoint = network_find(&w->network, name);
@@ -92,6 +94,29 @@ static void note_reply(struct member *m, const struct node *n, const struct task
                              (struct slice){asker->figure->name, asker->figure->length},
                              place.text);
   }
+}
+
+bool requests_refuse(struct member *m, struct slice line)
+{
+  struct world *w = m->world;
+  struct envelope request = {};
+  struct error why, body;
+  struct bytes reply = {};
+  const bool is_refused = envelope_read(&request, line, &why) == 0 && is_client(w, request.src) &&
+                          slice_find(request.body, SLICE("\"live_stop\"")) >= request.body.length;
+  if (is_refused && request.has_msg_id) {
+    (void)error_set(&body,
+                    "{\"type\":\"error\",\"in_reply_to\":%" PRId64
+                    ",\"code\":11,\"text\":\"this node is stopping\"}",
+                    request.msg_id);
+    if (envelope_write(&reply, slice_of(m->name), request.src, slice_of(body.text)) != 0 ||
+        network_send(&w->network, m->endpoint, network_find(&w->network, request.src),
+                     bytes_slice(&reply)) != 0)
+      world_fail(w, ENDING_NO_MEMORY, "out of memory");
+  }
+  bytes_free(&reply);
+  envelope_free(&request);
+  return is_refused;
 }
 
 void requests_note(struct member *m, const struct node *n, const struct node_event *event)

@@ -13,4 +13,8 @@ void requests_note_sent(struct member *m, const struct node *n, struct slice des
 /* Takes an event of the node. */
 void requests_note(struct member *m, const struct node *n, const struct node_event *event);
 
+/* Answers a line for a draining node with error 11, if a client has sent it and it is not
+ * live_stop. Returns whether the line was such a line, which the node must not get. */
+bool requests_refuse(struct member *m, struct slice line);
+
 #endif

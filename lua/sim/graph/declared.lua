@@ -161,7 +161,7 @@ local function read_file(file, cluster, regions)
     return built
   end)
   local rehearsal = rehearse({ path = path, ids = ids, regions = regions,
-    command = { file.script, table.unpack(file.command or cluster.opts.command, 2) },
+    command = { file.script, table.unpack(file.command or cluster:command_of(file.node), 2) },
     limits = cluster.opts.limits }, own and own.neighbours)
   local builds = rehearsal.builds or { own }
   local first_stands_for_all = builds[1] and not rehearsal.disagreement

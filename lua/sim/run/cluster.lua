@@ -91,6 +91,8 @@ function cluster.new(options)
   local self = setmetatable({ world = world, nodes = options.nodes, next_client = 0,
     starts = draw_starts(options), starting = 0, contend = options.contend, warn = warn }, Cluster)
   self.opts, self.events, self.note_readers, self.note = options, events.new(), {}, note
+  self.commands = {} -- by id, the script and arguments of a node that has been given others
+  self.drains = {} -- by id, the sim.Drain of a node that has got SIGTERM since its last start
   if of_stores then -- see sim.services
     self.stale_answers, self.overwrites = of_stores.stale_answers, of_stores.overwrites
   end
@@ -137,9 +139,19 @@ function cluster.new(options)
   self.regions = next(options.regions or {}) and options.regions or nil
   self.are_regions_shared = self.regions and not declared.of(world).is_function
     and world:share_regions(json.encode(self.regions))
-  self.graph_files, why = failure.catch(declared.read_files, self, options.regions)
-  self.graphs = lists.append({ declared.built_in(self) }, self.graph_files or {})
-  return self.graph_files and self, why
+  why = select(2, failure.catch(self.read_graphs, self))
+  return not why and self or nil, why
+end
+
+-- Reads the graphs that the nodes get with `init`. Raises a failure that names a bad file.
+function Cluster:read_graphs()
+  self.graph_files = declared.read_files(self, self.opts.regions)
+  self.graphs = lists.append({ declared.built_in(self) }, self.graph_files)
+end
+
+--- Returns the script that a node runs, or will run at its next start, and its arguments.
+function Cluster:command_of(id)
+  return self.commands[id] or self.opts.command
 end
 
 --- Prepares the value of `node_ids` or `topology`, which every node gets. A large cluster encodes
@@ -306,10 +318,20 @@ function Cluster:init_from(i, done)
 end
 
 --- Starts a node that was killed, and initialises it. With `repeats_setup` it then gets the request
--- that `setup(id)` returns, such as the topology.
+-- that `setup(id)` returns, such as the topology. It runs `commands[id]`, if that is set. Raises a
+-- failure if the script does not load.
 function Cluster:restart(id)
+  local command = self.commands[id]
   self:record(id, "started")
-  assert(self.world:start(id))
+  failure.need(self.world:start(id, command))
+  self.drains[id] = nil
+  if command then -- the script may name another graph
+    local graph = declared.of(self.world)
+    self.are_regions_shared = self.are_regions_shared and not graph.is_function
+    if #graph.files > #self.graph_files then
+      self:read_graphs()
+    end
+  end
   self:init_one(id, function(wrong)
     if not wrong and self.opts.starts_as_maelstrom then
       self.world:redeliver(id)

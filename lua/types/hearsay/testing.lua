@@ -2,8 +2,8 @@
 -- Written by `make docs`.
 
 ---A simulated cluster for tests of your own script: start nodes in virtual time, send them
----requests, cut the network, drop or hold messages, kill nodes, let time pass, and look at the
----messages.
+---requests, cut the network, drop or hold messages, kill nodes, deploy another script, let time
+---pass, and look at the messages.
 ---
 ---    local testing = require "hearsay.testing"
 ---
@@ -146,9 +146,20 @@ function a_nodes:release(hold) end
 ---@param id string|string[] or several
 function a_nodes:kill(id) end
 
----Starts a node that was killed. It has only its disk.
+---Stops a node cleanly, as SIGTERM does on a real machine, and lets time pass until it has ended.
+---It refuses clients, has up to 9 s to hand over, and keeps all its writes.
+---@param id string|string[] or several, which stop at the same time
+function a_nodes:stop(id) end
+
+---Starts a node that was killed or stopped. It has only its disk. This deploys a script:
+---
+---    nodes:stop("n0")
+---    nodes:start("n0", { script = "new.lua", args = { quota = 5 } })
+---
+---Raises if the script does not load
 ---@param id string|string[] or several
-function a_nodes:start(id) end
+---@param change? table another `script`, other `args`, or both, as for testing.start. They also hold for the node's later restarts. What you leave out stays as the node last had it
+function a_nodes:start(id, change) end
 
 ---Pauses a node. Messages to it wait.
 ---@param id string|string[] or several
@@ -168,7 +179,8 @@ function a_nodes:eventually(bound, holds) end
 
 ---Kills a node and starts it again at the same instant.
 ---@param id string|string[] or several
-function a_nodes:restart(id) end
+---@param change? table another `script` or other `args`, as for `start`
+function a_nodes:restart(id, change) end
 
 ---The names of the files on a node's disk, sorted.
 ---@param id string

@@ -155,9 +155,10 @@ function a_world:is_running(id) end
 
 ---Starts a node that was killed. It has only its disk, and needs an init.
 ---@param id string
+---@param words? string[] what it runs from now on, as for `add_node`
 ---@return boolean|nil # true
 ---@return string|nil # what is wrong with the script
-function a_world:start(id) end
+function a_world:start(id, words) end
 
 ---Returns the bytes of a file on a node's disk. Can also change them.
 ---@param id string
@@ -710,5 +711,25 @@ function a_world:late_replies() end
 ---Returns the lines of scripts whose failed cas was the last before a handler's acknowledgement.
 ---@return table[] # for each, its `place`, and the `type` and `count` of those requests
 function a_world:ignored_cas() end
+
+---Answers the clients of a script with error 11 from now on, as a draining host does. The script
+---still gets live_stop, and the messages of nodes and services.
+---@param id string
+function a_world:refuse_clients(id) end
+
+---Tells whether a script is still at work.
+---@param id string
+---@return integer # when it last sent or received a message, in microseconds
+---@return boolean # whether it has a request that it has not answered yet
+function a_world:pending_work(id) end
+
+---Closes a script's input. It gets no more messages, and its calls fail at once.
+---@param id string
+function a_world:close_input(id) end
+
+---Ends a script as its process ends after its input. It stores its last changes, and its disk
+---keeps all writes.
+---@param id string
+function a_world:exit(id) end
 
 return world
