@@ -7,6 +7,10 @@
 -- A request goes at once to a new leader. It goes to the same leader again, after `retry` seconds
 -- and then ever later, until its entry or its confirmation has come back. The requests of one
 -- turn of the node share a message, or those of `gather` seconds.
+--
+-- The deadline of a change says until when the leader may append it. The leader either appends or
+-- refuses each change that it gets, so a change that was sent waits beyond its deadline for that
+-- answer, for as long as its leader stays, and for PATIENCE seconds at most.
 -- @module hearsay.raft.protocol.requests
 
 local admission = require "hearsay.raft.protocol.admission"
@@ -27,6 +31,7 @@ local SMALL_BYTES = 256
 local SHARE = 0.7 -- of the deadline, that a request should take at most
 local MIN_WAIT = 0.001 -- seconds
 local BACKOFF = 1.5 -- factor from one wait to the next
+local PATIENCE = 4 -- seconds; with the default deadline, the answer comes within Maelstrom's 5 s
 
 ---@class raft.Requests
 local Requests = {}
@@ -51,7 +56,7 @@ function requests.start(server, guards)
     floor = 1, -- no request below this number is open
     open = {}, -- by number
     admission = admission.new(server.options, server.timing, SHARE), -- of the open ones
-    send_window = send_window.new(host.is_live), -- of the changes
+    send_window = send_window.new(), -- of the changes
     confirmed = {}, -- a list of the reads that wait for the state
     leader_clock = { term = -1 }, -- {term, stamp, echo, at} of the leader's newest append
     gathered = nil, -- {term, list, bytes, due} of the requests for the next message
@@ -139,13 +144,21 @@ function Requests:is_readable(request)
     and not self.guards:is_outvoted()
 end
 
--- Forwards a request until it is done or its deadline has passed.
+-- Returns the time at which this server gives up on a request, unless the leader changes.
+function Requests:last_chance(request)
+  local server = self.server
+  local expects_answer = request.operation ~= nil and server.leader and request.term == server.term
+    and not request.is_in_doubt
+  return expects_answer and request.deadline + PATIENCE or request.deadline
+end
+
+-- Forwards a request until it is done or this server gives up on it.
 function Requests:await(request)
   local retry, rtt = self.server.options.retry, self.server.timing.rtt
   local timeout = retry > 2 * rtt and retry or 2 * rtt
   local wait = timeout
   while not request.is_done do
-    local left = request.deadline - node.now()
+    local left = self:last_chance(request) - node.now()
     if left <= 0 then
       return
     end
@@ -295,7 +308,7 @@ function Requests:gather(item, bytes)
   batch.bytes = batch.bytes + bytes
 end
 
---- Forwards all requests again, to a new leader.
+--- Wakes all requests after a change of leader. They go to the new one, or end if they are late.
 function Requests:restart()
   for number = self.floor, self.last do
     if self.open[number] then

@@ -6,11 +6,8 @@
 -- As in TCP's slow start, the window grows whenever a change completes in time while other changes
 -- are waiting. It halves, down to its initial size, when a sent change misses its deadline.
 --
--- On real machines, a change that has less time left than the last one took is dropped. Its client
--- then gets a definite answer in place of a timeout.
---
--- The window counts no overhead for each change. That would spare a group some timeouts in a burst
--- of 40,000 small writes, but over a slow link it would refuse most of a burst of 500.
+-- The window counts no overhead for each change, since over a slow link it would then refuse most
+-- of a burst of 500 small writes.
 
 local node = require "hearsay"
 
@@ -19,7 +16,7 @@ local GROWTH = 3 -- the window grows by this many bytes for each byte of a compl
 
 ---@class raft.Sendable
 ---@field bytes integer The size of the change.
----@field deadline number The time when the server gives up on the change.
+---@field deadline number The time until which the leader may append the change.
 ---@field changed hearsay.condition Notified when the change may be sent, or is dropped.
 ---@field sent_at number|false The time when the window released the change; false until then.
 ---@field is_dropped boolean The change was dropped or has ended, so it must not be released.
@@ -27,7 +24,6 @@ local GROWTH = 3 -- the window grows by this many bytes for each byte of a compl
 ---@class raft.SendWindow
 ---@field bytes number The limit on the bytes in flight. A change is sent whenever `in_flight` is
 ---  below this limit, so the last change may take the total above it.
----@field is_live boolean Whether the node runs on a real machine.
 ---@field in_flight integer The bytes of the changes that were released and have not ended.
 ---@field waiting table<integer, raft.Sendable> The queue of changes that wait to be released.
 ---@field first integer The position of the oldest change in that queue.
@@ -37,11 +33,10 @@ Window.__index = Window
 
 local send_window = {}
 
----@param is_live boolean
 ---@return raft.SendWindow
-function send_window.new(is_live)
-  return setmetatable({ is_live = is_live, bytes = FIRST_BYTES, in_flight = 0, waiting = {},
-    first = 1, last = 0 }, Window)
+function send_window.new()
+  return setmetatable({ bytes = FIRST_BYTES, in_flight = 0, waiting = {}, first = 1, last = 0 },
+    Window)
 end
 
 -- Releases waiting changes in order while the window has room. On the way, it drops the changes
@@ -97,8 +92,7 @@ function Window:leave(change, is_done)
     let_pass(self, now + (now - change.sent_at) / 2)
   elseif self.first <= self.last then
     self.bytes = self.bytes + (is_done and GROWTH * change.bytes or 0)
-    local needed = self.is_live and is_done and now - change.sent_at or 0
-    let_pass(self, now + needed)
+    let_pass(self, now)
   end
 end
 

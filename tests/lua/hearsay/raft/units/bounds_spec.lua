@@ -64,9 +64,9 @@ describe("Raft's admission", function()
 end)
 
 describe("Raft's send window", function()
-  local function new(is_live)
+  local function new()
     local host = bench.host()
-    local window = host:require("hearsay.raft.protocol.send_window").new(is_live)
+    local window = host:require("hearsay.raft.protocol.send_window").new()
     return window, host, function(bytes, deadline)
       local change = { bytes = bytes, deadline = deadline or 9, changed = host.node.condition(),
         sent_at = false, is_dropped = false }
@@ -104,26 +104,23 @@ describe("Raft's send window", function()
   end)
 
   it("sends a burst of small changes at once, since a slow link has time for few rounds", function()
-    local function sent_of_burst(is_live)
-      local _, _, enter = new(is_live)
-      local count = 0
-      for _ = 1, 3000 do
-        count = count + (enter(32).sent_at and 1 or 0)
-      end
-      return count
+    local _, _, enter = new()
+    local count = 0
+    for _ = 1, 3000 do
+      count = count + (enter(32).sent_at and 1 or 0)
     end
-    assert.same({ 2048, 2048 }, { sent_of_burst(true), sent_of_burst(false) })
+    assert.equal(2048, count)
   end)
 
-  it("drops a change that has less time left than the last one took, on a real machine", function()
-    local window, host, enter = new(true)
-    local first, soon, later = enter(64 * K), enter(K, 1.9), enter(K, 2.1)
+  it("sends a waiting change until its deadline, however long the last one took", function()
+    local window, host, enter = new()
+    local first, expired, soon = enter(64 * K), enter(K, 1), enter(K, 1.1)
     host:run(1)
     window:leave(first, true)
     host:run()
-    assert.same({ false, true }, { soon.call.result, later.call.result })
-    window:leave(soon, false)
-    window:leave(later, true)
+    assert.same({ false, true }, { expired.call.result, soon.call.result })
+    window:leave(expired, false)
+    window:leave(soon, true)
     assert.equal(0, window.in_flight)
   end)
 

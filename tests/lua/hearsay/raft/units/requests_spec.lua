@@ -101,6 +101,41 @@ describe("a change at a Raft follower", function()
     assert.equal(1, host:count("gave up 1 requests"))
   end)
 
+  it("waits beyond its deadline for the result or the refusal of its leader", function()
+    local host = bench.follower()
+    local made, refused, read = host:change("a"), host:change("b"), host:read()
+    forwards(host, 1)
+    assert.matches("no leader that a majority follows", read.err.text)
+    forwards(host, 3.8)
+    assert.same({ {}, {} }, { made, refused })
+    refuse(host, 1, 2)
+    host:append({ commit = 1, entries = { host:own_entry(1, 1, "a") } })
+    assert.same({ 1, 11 }, { made.result, refused.err.code })
+  end)
+
+  it("times out 4 s after its deadline, even if its leader stays", function()
+    local host = bench.follower()
+    local call = host:change("a")
+    host:append({ entries = { host:own_entry(1, 1, "a") } })
+    forwards(host, 5)
+    assert.equal("the change may yet be made", call.err.text)
+  end)
+
+  it("times out at once if its leader goes after the deadline", function()
+    for _, change_leader in ipairs({
+      function(host) host:append({ term = 2, from = "n2" }) end,
+      function(host) host:run(1.1) end, -- the leader falls silent
+    }) do
+      local host = bench.follower()
+      local call = host:change("a")
+      host:append({ entries = { host:own_entry(1, 1, "a") } })
+      forwards(host, 1)
+      change_leader(host)
+      assert.same({ "the change may yet be made", {} },
+        { call.err.text, host:take("raft_forward") })
+    end
+  end)
+
   it("keeps its result if a refusal comes in the same turn", function()
     local host, server = bench.follower()
     local call = host:change("a")
