@@ -43,6 +43,15 @@ describe("a change at a Raft follower", function()
     assert.equal(1, effects)
   end)
 
+  it("tells the host that its handler can no longer be undone, unlike a read", function()
+    local host, changes = bench.follower(), 0
+    function host.calls.note_change() changes = changes + 1 end
+    host:read()
+    assert.equal(0, changes)
+    host:change("a")
+    assert.equal(1, changes)
+  end)
+
   it("tells the leader the lowest number that it waits for", function()
     local host = bench.follower()
     host:change("a")
