@@ -138,8 +138,8 @@ describe("a dict", function()
 end)
 
 it("lets its items go back once it is kept", function()
-  local map, calls = bench.host():require("hearsay.dict").new(), 0
-  map["hearsay.items"] = { allow_undo = function() calls = calls + 1 end }
+  local map, allowed = bench.host():require("hearsay.dict").new(), 0
+  map["hearsay.items"] = { allow_undo = function() allowed = allowed + 1 end }
   map["hearsay.keep"](map)
-  assert.equal(1, calls)
+  assert.equal(1, allowed)
 end)
