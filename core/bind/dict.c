@@ -133,11 +133,21 @@ static int encode(lua_State *L, struct bytes *out, struct error *e)
   return json_write_string(out, bind_check_slice(L, 3)) == 0 ? 0 : error_set(e, "out of memory");
 }
 
+/* Whether a callback that hears of loaded data only sets what the dict has. That is harmless. */
+static bool is_repeated(lua_State *L, const struct dict *d, struct slice key, struct slice text)
+{
+  const struct node *n = node_of(L);
+  if (n == nullptr || n->current == nullptr || n->current->role != ROLE_REPLAY)
+    return false;
+  const struct btree_item *item = btree_get(&d->items, key);
+  return item != nullptr && slice_equal(btree_text(item), text);
+}
+
 /* Returns 0, or -1 with `e` filled if the dict cannot take the value at 3. */
 static int store_value(lua_State *L, struct dict *d, struct slice key, struct error *e)
 {
   charge(L);
-  intake_check(L);
+  intake_check(L, 2);
   struct bytes *buffer = &state_data(L)->text;
   const size_t start = buffer->length;
   int result = encode(L, buffer, e);
@@ -148,6 +158,8 @@ static int store_value(lua_State *L, struct dict *d, struct slice key, struct er
   const struct slice text = {buffer->data + start, text_bytes};
   if (d->notes_changes && is_too_deep(L, text))
     return error_set(e, "nested too deeply");
+  if (is_repeated(L, d, key, text))
+    return 0;
   state_sweep(L, SWEEP_BYTES + key.length + text.length); /* so garbage makes room for the item */
   note_change(L, d);
   result = dict_set(d, key, text);
@@ -160,8 +172,11 @@ static void remove_key(lua_State *L, struct dict *d, struct slice key)
 {
   if (d->notes_changes)
     intake_check_removal(L, RESERVE_REMOVAL_BYTES);
-  if (btree_get(&d->items, key) != nullptr)
+  const struct btree_item *item = btree_get(&d->items, key);
+  if (item != nullptr) {
+    intake_note_freed(L, key.length + item->text_length);
     note_change(L, d);
+  }
   check_memory(L, dict_remove(d, key));
   state_sweep(L, SWEEP_BYTES);
 }
@@ -204,6 +219,7 @@ static int clear(lua_State *L)
 {
   struct dict *d = check(L);
   note_change(L, d);
+  intake_note_freed(L, d->items.data_bytes);
   dict_clear(d);
   state_sweep(L, SWEEP_BYTES);
   return 0;

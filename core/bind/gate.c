@@ -35,14 +35,6 @@ static int change(lua_State *L)
   return 0;
 }
 
-/* count(): as `change`, for a counter. See intake_check_count. */
-static int count(lua_State *L)
-{
-  intake_check_count(L);
-  gate_store_change(node_of(L));
-  return 0;
-}
-
 /* news(): see gate_store_news. */
 static int news(lua_State *L)
 {
@@ -172,7 +164,6 @@ int bind_gate(lua_State *L)
                                        {"change", change},
                                        {"clear", clear},
                                        {"committed", committed},
-                                       {"count", count},
                                        {"has_room", has_room},
                                        {"hold_writes", hold_writes},
                                        {"is_tight", is_tight},

@@ -163,10 +163,17 @@ static int first_key(lua_State *L)
   return 1;
 }
 
-/* check_memory(): see intake_check. */
+/* check_memory(...): see intake_check. */
 static int check_memory(lua_State *L)
 {
-  intake_check(L);
+  intake_check(L, 1);
+  return 0;
+}
+
+/* note_freed(text): see intake_note_freed. */
+static int note_freed(lua_State *L)
+{
+  intake_note_freed(L, bind_check_slice(L, 1).length);
   return 0;
 }
 
@@ -408,6 +415,7 @@ int bind_host(lua_State *L)
                                        {"note_change", note_change},
                                        {"note_effect", note_effect},
                                        {"note_failure", note_failure},
+                                       {"note_freed", note_freed},
                                        {"note_undo", note_undo},
                                        {"open_undo", open_undo},
                                        {"pending", pending},

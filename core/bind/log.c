@@ -82,7 +82,7 @@ static struct slice check_value(lua_State *L, int argument, char digits[NUMBER_I
   const bool is_scripts = l->disk == nullptr || l->disk->is_gated;
   logs_charge(L, l); /* raises before it grows past the limit */
   if (is_scripts)
-    intake_check(L);
+    intake_check(L, argument);
   luaL_checkany(L, argument);
   if (lua_isinteger(L, argument))
     return (struct slice){digits, number_write_int(digits, lua_tointeger(L, argument))};
@@ -241,7 +241,10 @@ static int retain(lua_State *L)
   if (l->watcher != 0)
     intake_check_removal(L, RESERVE_REMOVAL_BYTES);
   note_change(L, -1);
+  const size_t count = log_total(logs_check_open(L)), bytes = log_bytes(l->log);
   lua_pushinteger(L, changed(L, log_trim(logs_check_open(L), key, offset)));
+  if (log_total(l->log) < count)
+    intake_note_freed(L, bytes > log_bytes(l->log) ? bytes - log_bytes(l->log) : 0);
   if (logs_bytes(l) < l->charged)
     logs_charge(L, l);
   return 1;

@@ -106,7 +106,7 @@ static void check_change(lua_State *L, const struct set *s)
   if (s->undo.is_kept)
     undo_check_role(L);
   if (!undo_is_scratch(node_of(L), s->undo.maker))
-    intake_check(L);
+    intake_check(L, 2);
 }
 
 static int end_undo(lua_State *L, struct undo_object *self, bool is_undone)

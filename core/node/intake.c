@@ -2,6 +2,7 @@
 
 #include "node/disk/gate.h"
 #include "node/disk/reserve.h"
+#include "script/value.h"
 
 #include <lauxlib.h>
 
@@ -127,34 +128,56 @@ static void check_disk(lua_State *L, bool fits)
   refuse(L, n->current);
 }
 
-void intake_check_disk(lua_State *L)
-{
-  if (depends_on_disk(node_of(L)))
-    check_disk(L, !reserve_is_reached(node_of(L)));
-}
-
 void intake_check_removal(lua_State *L, uint64_t min_room_bytes)
 {
   if (depends_on_disk(node_of(L)))
     check_disk(L, reserve_has_room(node_of(L), min_room_bytes));
-  node_of(L)->undo.step.has_removal = true;
 }
 
-void intake_check_count(lua_State *L)
+void intake_check_disk(lua_State *L)
 {
-  if (node_of(L)->undo.step.has_removal)
+  if (node_of(L)->undo.step.freed_bytes > 0)
     intake_check_removal(L, RESERVE_REMOVAL_BYTES);
-  else
-    intake_check_disk(L);
+  else if (depends_on_disk(node_of(L)))
+    check_disk(L, !reserve_is_reached(node_of(L)));
 }
 
-void intake_check(lua_State *L)
+void intake_note_freed(lua_State *L, size_t bytes)
+{
+  enum { ITEM_BYTES = 64 }; /* what an item takes besides its text */
+  if (node_of(L) != nullptr)
+    node_of(L)->undo.step.freed_bytes += bytes + ITEM_BYTES;
+}
+
+/* Subtracts the values' length as JSON from what the step has freed. */
+static void spend(lua_State *L, int first)
+{
+  size_t *freed_bytes = &node_of(L)->undo.step.freed_bytes;
+  const int top = lua_gettop(L);
+  for (int index = first; index <= top; index++) {
+    struct error e;
+    const size_t bytes = value_push_text(L, index, 0, &e) == 0 ? lua_rawlen(L, -1) : 0;
+    lua_settop(L, top);
+    *freed_bytes = *freed_bytes > bytes ? *freed_bytes - bytes : 0;
+  }
+}
+
+void intake_check(lua_State *L, int first)
 {
   struct node *n = node_of(L);
   struct task *t = n == nullptr ? nullptr : n->current;
   if (t == nullptr || t->may_add_data)
     return;
-  if (may_be_full(n, L) && is_clients_request(n, t) && intake_push_refusal(L))
+  const bool may_lack_memory = may_be_full(n, L) && is_clients_request(n, t);
+  if (n->undo.step.freed_bytes > 0 &&
+      (may_lack_memory || (depends_on_disk(n) && reserve_is_reached(n)))) {
+    spend(L, first);
+    if (n->undo.step.freed_bytes > 0) { /* so the next change is checked again */
+      intake_check_disk(L);
+      return;
+    }
+  }
+  if (may_lack_memory && intake_push_refusal(L))
     refuse(L, t);
   if (n->gate.is_used)
     intake_check_disk(L);

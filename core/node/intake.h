@@ -6,6 +6,9 @@
  * of peers, and each request that has passed the check or has had an effect that stays. So no change
  * stops halfway, and the other nodes can always take a change that one node has acknowledged.
  *
+ * A step that has removed data may also add as much, as when it notes the last job that it has taken
+ * from a queue. Otherwise such a script could never empty a full node.
+ *
  * A large request is also refused if its copies might not fit below the hard limit.
  *
  * At the hard limit an allocation can fail on almost any line, so a task may stop halfway after
@@ -27,9 +30,13 @@
 
 #include "node/tasks/task_data.h"
 
-/* Call this before the running task adds data. Raises error 11 of hearsay.errors if the node
- * refuses. May collect garbage, and so run finalizers. Does nothing outside a node. */
-void intake_check(lua_State *L);
+/* Call this before the running task adds data: the values from index `first` to the top of the
+ * stack. Raises error 11 of hearsay.errors if the node refuses. May collect garbage, and so run
+ * finalizers. Does nothing outside a node. */
+void intake_check(lua_State *L, int first);
+
+/* Notes that the running task has removed an item of so many bytes. Does nothing outside a node. */
+void intake_note_freed(lua_State *L, size_t bytes);
 
 /* If the memory is full, pushes that error and returns true, whatever the running task has done.
  * It is for a call that may fail at any time, such as a change of Raft. Raises. */
@@ -47,9 +54,5 @@ void intake_check_disk(lua_State *L);
  * removal may use the disk's reserve, since it will free more. It is refused only if the disk has
  * less room than `min_room_bytes`. Raises as intake_check. */
 void intake_check_removal(lua_State *L, uint64_t min_room_bytes);
-
-/* The check for a counter's change. It counts as a part of a removal that the step has made, since
- * otherwise a script that counts its items could never empty a full store. */
-void intake_check_count(lua_State *L);
 
 #endif

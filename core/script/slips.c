@@ -112,8 +112,7 @@ static void push_place(lua_State *L, int level)
     lua_pushliteral(L, "");
 }
 
-/* Returns whether the user's code has raised the error itself, by calling `error`. */
-static bool is_deliberate(lua_State *L)
+bool slips_is_deliberate(lua_State *L)
 {
   lua_Debug raiser, caller;
   return get_frame(L, 1, &raiser) && strcmp(raiser.what, "C") == 0 && raiser.name != nullptr &&
@@ -187,7 +186,7 @@ static void explain_name(lua_State *L)
 
 int slips_explain(lua_State *L)
 {
-  if (lua_type(L, -1) == LUA_TSTRING && !is_deliberate(L) && !explain_call(L))
+  if (lua_type(L, -1) == LUA_TSTRING && !slips_is_deliberate(L) && !explain_call(L))
     explain_name(L);
   return 1;
 }

@@ -16,6 +16,9 @@
  * memory. */
 int slips_explain(lua_State *L);
 
+/* For a message handler: whether the user's code has raised the error itself, by calling `error`. */
+bool slips_is_deliberate(lua_State *L);
+
 /* Returns whether the function at the top of the stack is a Lua function from outside the library.
  * It needs one free stack slot. */
 int slips_is_users_function(lua_State *L);

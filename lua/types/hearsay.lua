@@ -33,8 +33,8 @@ local node = {}
 ---Registers the handler of a message type.
 ---
 ---If the handler of a request fails by a bug, a limit or a refusal of the library, its changes to
----the objects of `durable.keep` since its last wait are undone. Your own tables do not go back. An
----error that you return, or make with `errors.new` and raise, keeps the changes.
+---the objects of `durable.keep` since its last wait are undone. Your own tables do not go back. A
+---failed `assert` is a bug. An error that you return, or raise with `error`, keeps the changes.
 ---
 ---Nothing is undone once the handler has sent a message, started or cancelled a task or a timer,
 ---merged a state into a map, or changed an object that is not kept; nor if the script keeps an

@@ -90,6 +90,13 @@ static void monitor_error(const struct node *n, const char *text)
   node_declare(n, DECLARATION(DECLARE_SCRIPT_ERROR, field_text(slice_of(start.text))));
 }
 
+void task_report_mistake(struct node *n, const char *place, const char *text)
+{
+  node_logf(n, "%s: %s\nstack traceback:\n\t%s: in the script", place, text, place);
+  monitor_error(n, text);
+  OBSERVER_NOTE(n, NODE_UNCAUGHT);
+}
+
 /* Records at which line of the script an error is raised, since its text may name none. */
 static void note_raising_line(lua_State *L)
 {
@@ -179,7 +186,9 @@ int task_handle_error(lua_State *L)
   lua_settop(L, 1);
   watchdog_note_error();
   note_raising_line(L);
-  if (task_is_answer(L, 1)) {
+  const bool is_answer = task_is_answer(L, 1);
+  undo_note_error(node_of(L), slips_is_deliberate(L), is_answer && task_is_refusal(L, 1));
+  if (is_answer) {
     (void)value_field(L, 1, "text");
     OBSERVER_NOTE(node_of(L), NODE_TASK_RAISES, .text = lua_tostring(L, -1));
     lua_pop(L, 1);
@@ -296,11 +305,11 @@ bool task_fail_by_refusal(lua_State *L, const char *text)
   if (why == nullptr)
     return true;
   const struct error change = place_of_change(L), error = place_of_error(L, LUA_ERRRUN);
-  node_logf(n,
-            "%s: %s. The client gets error 13, and the change at %s stays, since %s\n"
-            "stack traceback:\n\t%s: in the handler",
-            error.text, text, change.text, why, error.text);
-  monitor_error(n, text);
-  OBSERVER_NOTE(n, NODE_UNCAUGHT);
+  struct bytes all = {};
+  const int result =
+    bytes_format(&all, "%s. The client gets error 13, and the change at %s stays, since %s%c", text,
+                 change.text, why, '\0');
+  task_report_mistake(n, error.text, result == 0 ? all.data : text);
+  bytes_free(&all);
   return false;
 }

@@ -1,5 +1,6 @@
 #include "node/tasks/undo.h"
 
+#include "node/tasks/task_errors.h"
 #include "script/frames.h"
 #include "script/state_data.h"
 
@@ -70,6 +71,7 @@ bool undo_note_change(lua_State *L, bool is_kept, int level)
     note_line(L, t, level);
   step->has_changes = true;
   step->has_kept_change |= is_kept;
+  step->is_deliberate |= step->is_unwinding && t->has_lasting_change;
   if (!is_kept || !task_is_request(t))
     task_note_effect(n);
   t->may_add_data |= n->undo.has_own_class;
@@ -172,16 +174,19 @@ void undo_end(lua_State *L, bool is_undone)
                               field_text(slice_of(half))));
 }
 
-static void warn_of_replay(const struct task *t)
+/* We cannot tell a count that would double from an index that would lack an entry. So the change
+ * is an error, although its callback goes on. */
+static void report_replay(const struct task *t)
 {
   struct node *n = t->node;
-  if (t->changed_at <= 0 || n->undo.has_warned_of_replay)
+  if (t->changed_at <= 0 || n->undo.has_reported_replay)
     return;
-  n->undo.has_warned_of_replay = true;
-  node_logf(n,
-            "hearsay: warning %s:%d: this change is undone, since its callback hears of loaded "
-            "data, which it has heard of before the restart",
-            t->changed_in, t->changed_at);
+  n->undo.has_reported_replay = true;
+  struct error place;
+  error_set(&place, "%s:%d", t->changed_in, t->changed_at);
+  task_report_mistake(n, place.text,
+                      "a callback cannot change a kept object while it hears of loaded data, so "
+                      "this change is undone. Make it in the handler, or in node.on_init");
 }
 
 void undo_set_role(lua_State *L, enum task_role role)
@@ -190,7 +195,7 @@ void undo_set_role(lua_State *L, enum task_role role)
   if (t == nullptr)
     return;
   if (t->role == ROLE_REPLAY)
-    warn_of_replay(t);
+    report_replay(t);
   if (t->role == ROLE_REPLAY || role == ROLE_REPLAY)
     undo_end(L, t->role == ROLE_REPLAY);
   t->role = role;
@@ -198,8 +203,19 @@ void undo_set_role(lua_State *L, enum task_role role)
 
 /* --- the end of a step ---------------------------------------------------------------- */
 
+void undo_note_error(struct node *n, bool is_deliberate, bool is_refusal)
+{
+  if (n->current == nullptr)
+    return;
+  /* A refusal that the script passes on is still one, unless it may follow a clean-up. */
+  n->undo.step.is_deliberate = is_deliberate && (!is_refusal || n->current->has_lasting_change);
+  n->undo.step.is_unwinding = true;
+}
+
 static const char *obstacle_in_step(const struct undo *u)
 {
+  if (u->step.is_deliberate && u->step.has_changes)
+    return "the script has raised that error itself, or has cleaned up after it";
   if (u->step.is_final)
     return "the handler has sent or started something, or changed an object that cannot go back";
   if (u->has_own_class && u->step.has_changes)

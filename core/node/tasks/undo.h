@@ -7,7 +7,10 @@
  *
  * A step is undone wholly or not at all. It becomes *final* when it does something that cannot be
  * taken back: it sends a message, starts a task or a timer, or changes an object that is not kept.
- * An object that the task has made itself does not count, like any other table of the script. */
+ * An object that the task has made itself does not count, like any other table of the script.
+ *
+ * Nor is a step undone that the script ends with its own call of `error`, or whose __close handlers
+ * clean up after an earlier step. The script has then chosen the state that it leaves. */
 #ifndef HEARSAY_NODE_TASKS_UNDO_H
 #define HEARSAY_NODE_TASKS_UNDO_H
 
@@ -52,6 +55,9 @@ void undo_end(lua_State *L, bool is_undone);
 
 /* Sets the role of the running task, and undoes the changes of a replay that ends. */
 void undo_set_role(lua_State *L, enum task_role role);
+
+/* Call this in the message handler of an error of the running task. */
+void undo_note_error(struct node *n, bool is_deliberate, bool is_refusal);
 
 /* Returns why the running task leaves an effect if it fails now, or null if it leaves none. */
 const char *undo_obstacle(const struct node *n);

@@ -10,10 +10,12 @@ struct undo_step {
   bool has_changes;     /* it has changed an object of the library, whether kept or not */
   bool has_kept_change; /* one of those objects is kept */
   bool has_log_change;  /* it has changed a log of the script that has its own file */
-  bool has_removal;     /* it has removed stored data */
   bool is_final;        /* it has done something that cannot be taken back */
   bool is_recording;    /* the change that is under way needs notes */
   bool has_failed;      /* it has ended with a bug, a limit or a refusal of the library */
+  bool is_unwinding;    /* an error is on its way up, so only __close handlers still run */
+  bool is_deliberate;   /* the script has chosen to fail, or has cleaned up after an earlier step */
+  size_t freed_bytes;   /* what it has removed, less what it has added since: see node/intake.h */
 };
 
 struct undo_object;
@@ -37,7 +39,7 @@ struct undo {
   lua_State *notes;            /* its stack has the notes of the objects that are written in Lua */
   bool is_open;                /* there are such objects or notes */
   bool has_own_class;          /* the script keeps an object whose changes we cannot see */
-  bool has_warned_of_log, has_warned_of_replay;
+  bool has_warned_of_log, has_reported_replay;
   uint64_t lost_serial; /* the tasks up to this one may have lost changes: see undo_to_commit */
 };
 

@@ -90,7 +90,7 @@ function GCounter:add(replica, delta)
     codes.refuse(select(2, malformed("add", "a delta from 0", delta)))
   end
   id = id or names.for_change(self, count_of, self.vector.counts)
-  registry.note_change(self, "count")
+  registry.note_change(self)
   return add(self, id, delta)
 end
 

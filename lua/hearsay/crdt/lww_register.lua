@@ -85,7 +85,7 @@ function Register:set(replica, value)
   id, value = arguments.name_and_value("lww_register.set", "a value", self, replica, value)
   id = id or names.reserved(self)
   intake.check_depth(value)
-  intake.check_memory()
+  intake.check_memory(value)
   registry.note_change(self)
   local time = self.stamp and self.stamp[1] or 0
   self:take(value, { math.max(time + 1, write_time()), id })

@@ -299,7 +299,7 @@ function Map:put(key, value, options)
   local ms = time_to_live("put", options)
   check_kind(self, "put", key, VALUE)
   if #text > #(self.store:text_of(key) or "") then
-    intake.check_memory()
+    intake.check_memory(key, value)
   end
   local time = math.floor((self.node and self.node.wall_time() or os.time()) * 1000)
   change(self, name, key, self.store:collect({}, key, VALUE),
@@ -325,7 +325,7 @@ function Map:increment(key, amount, options)
   check_kind(self, "increment", key, COUNTER)
   local own = own_share(self, name, key)
   if not own then
-    intake.check_memory()
+    intake.check_memory(key)
   end
   local share, sum = own and decode(own.text) or 0, decode(self.store:text_of(key)) or 0
   if math.max(math.abs(share + 0.0 + amount), math.abs(sum + 0.0 + amount)) >= MAX_COUNT then
@@ -349,7 +349,7 @@ function Map:add(key, element, options)
   local cells = self.store:collect({}, key, SET, text)
   local is_new = cells[1] == nil
   if is_new then
-    intake.check_memory()
+    intake.check_memory(key, element)
   end
   change(self, name, key, cells, { kind = SET, texts = { text }, ms = ms })
   return is_new
@@ -519,7 +519,7 @@ function Map:merge(state)
   elseif not map_delta.fits(self.store, state) then
     return malformed("map", "a whole state", state)
   end
-  intake.check_memory()
+  intake.check_memory(state)
   if select(2, registry.note_change(self)) then
     undo.note_effect() -- a map can take back only its own writes
   end

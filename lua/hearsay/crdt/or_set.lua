@@ -86,7 +86,7 @@ function ORSet:add(replica, element)
   local id
   id, element = arguments.name_and_value("or_set.add", "an element", self, replica, element)
   intake.check_depth(element)
-  intake.check_memory()
+  intake.check_memory(element)
   local text = text_of(element)
   local form = registry.note_change(self)
   if form then
@@ -119,6 +119,9 @@ function ORSet:remove(element)
   local form = registry.note_change(self, "remove")
   if form then
     form:note_key(text_of(element))
+  end
+  if was_there then
+    intake.note_freed(text_of(element))
   end
   undo.note(self.entries, text_of(element))
   self.entries[text_of(element)] = nil

@@ -56,7 +56,7 @@ function PNCounter:add(replica, delta)
   if delta == math.mininteger then -- it has no positive counterpart
     return nil, errors.new("abort", ("%d does not fit 64 bits"):format(delta))
   end
-  registry.note_change(self, "count")
+  registry.note_change(self)
   local old = self[CHANGES] and self:value()
   local part, size = self.plus, delta
   if delta < 0 then

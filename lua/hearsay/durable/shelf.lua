@@ -72,9 +72,9 @@ function Shelf:set_form(form)
   self.form, self.key = form, self.name .. " " .. form.kind
 end
 
---- How a full disk treats a change. It takes "remove" and "clear", which only remove data, and the
---- "count" of a counter that follows those. Each is a function of hearsay.gate.
----@alias hearsay.durable.shelf.Kind "change"|"count"|"remove"|"clear"
+--- How a full disk treats a change. It takes "remove" and "clear", which only remove data. Each
+--- is a function of hearsay.gate.
+---@alias hearsay.durable.shelf.Kind "change"|"remove"|"clear"
 
 --- Call this before each change of the object. Raises error 11 if the disk cannot take it.
 ---@param kind? hearsay.durable.shelf.Kind by default "change"

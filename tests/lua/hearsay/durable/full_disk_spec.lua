@@ -24,9 +24,9 @@ local KINDS = {
 local HANDLERS = [[
   on("put", function(body) for key = body.from, body.to do put("k" .. key, VALUE) end end)
   on("remove", function(body) for key = body.from, body.to do remove("k" .. key) end end)
-  on("move", function(body) remove("k" .. body.from) put("new" .. body.from, VALUE) end)
+  on("move", function(body) remove("k" .. body.from) put("new", { VALUE, VALUE }) end)
   local removals = durable.keep("removals", crdt.g_counter.new())
-  on("tally", function(body) remove("k" .. body.from) removals:add(1) end)
+  on("tally", function(body) remove("k" .. body.from) removals:add(1) put("last", body.from) end)
   on("read", function() end)
 
   -- Stops a compaction in the background for good, once the file has reached a length.
@@ -73,7 +73,7 @@ end
 
 for kind in pairs(KINDS) do
   describe("a full store with a " .. kind, function()
-    it("undoes a removal that new data follows, but lets a counter count it", function()
+    it("undoes a removal that more data follows, but takes a note of it", function()
       local nodes = start(kind)
       fill(nodes)
       local before = lab.files(nodes)

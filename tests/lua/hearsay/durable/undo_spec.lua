@@ -54,6 +54,22 @@ for _, disk in ipairs({ false, true }) do
       nodes:run(1)
       lab.ask(nodes, "put", { key = "again" })
     end)
+
+    it("a handler may add to a full memory as much as it has removed", function()
+      local nodes = limits_lab.start({ "--max-memory", "2000000" }, lab.script([[
+        local jobs, done = durable.keep("jobs", dict.new()), durable.keep("done", seen.new())
+        local JOB = ("x"):rep(100000)
+        on("put", function(body) for i = 1, 3 do jobs:set(body.key .. i, JOB) end end)
+        on("grow", function() jobs:set("k01", nil) jobs:set("a", JOB) jobs:set("b", JOB) end)
+        on("finish", function() jobs:set("k01", nil) jobs:set("head", 1) done:add("k01") end)]]),
+        { disk = disk, strict = false })
+      local count = 0
+      while not error_of(nodes, "put", { key = "k" .. count }) do
+        count = count + 1
+      end
+      assert.equal(11, error_of(nodes, "grow").code)
+      assert.is_nil(error_of(nodes, "finish"))
+    end)
   end)
 end
 
@@ -88,7 +104,7 @@ end
 describe("the change is undone after", function()
   for name, case in pairs({
     ["a bug"] = { 13, 'values:set("b", values:get("b") + 1)' },
-    ["a raised string"] = { 13, 'error("no")' },
+    ["a failed assertion"] = { 13, 'assert(false, "no")' },
     ["a reply that is not JSON"] = { 13, 'return { type = "ok", value = 0 / 0 }' },
     ["a message that is not JSON"] = { 13, 'node.send("n0", { type = "note", value = 0 / 0 })' },
     ["a refusal of txn"] = { 12, 'require("hearsay.txn").check(1)' },
@@ -112,6 +128,12 @@ describe("the change stays after", function()
       assert.same({ 14, true, "" }, { after(code) })
     end)
   end
+
+  it("a text that the script raises itself", function()
+    local code, has_stayed, log = after('error("no")')
+    assert.same({ 13, true }, { code, has_stayed })
+    assert.matches("the change at %S+%.lua:9 stays .* raised that error itself", log)
+  end)
 
   for name, case in pairs({
     ["a message"] = { 'node.send("n0", { type = "note" })' },
@@ -143,8 +165,24 @@ it("a refusal that cannot be undone fails a test", function()
 end)
 
 it("a failure undoes only the changes since the last wait", function()
-  local _, has_stayed = after('node.sleep(0.1) values:clear() error("no")')
+  local _, has_stayed = after('node.sleep(0.1) values:clear() assert(false)')
   assert.is_true(has_stayed)
+end)
+
+describe("a clean-up after an earlier step is not undone", function()
+  local CLEAN = 'values:set("a", nil) '
+  for name, code in pairs({
+    ["before an error of the script"] = "node.sleep(0.1) " .. CLEAN .. 'error("no")',
+    ["before a refusal that is raised again"] = "node.sleep(0.1) "
+      .. "local _, err = pcall(count.add, count, -1) " .. CLEAN .. "error(err)",
+    ["in a __close handler"] = "local _ <close> = setmetatable({}, { __close = function() "
+      .. CLEAN .. "end }) node.sleep(0.1) local _ = {} + 1",
+  }) do
+    it(name, function()
+      local error_code, has_stayed = after(code)
+      assert.same({ 13, false }, { error_code, has_stayed })
+    end)
+  end
 end)
 
 it("a timer that fails keeps its changes", function()
@@ -180,7 +218,7 @@ it("the values of a policy never go back, even if the script keeps them", functi
   local nodes = lab.start([[
     local spread = require("hearsay.gossip").start { policy = "push", durable = false }
     durable.keep("values", spread.values)
-    on("add", function() spread:add(1) error("no") end)
+    on("add", function() spread:add(1) assert(false) end)
     on("count", function() return #spread.values end)]], { disk = false })
   assert.equal(13, error_of(nodes, "add").code)
   assert.equal(1, lab.ask(nodes, "count"))
@@ -240,7 +278,30 @@ describe("a callback counts each change once, also after restarts", function()
         nodes:run(1)
         assert.same({ n, n, true }, lab.ask(nodes, "read"))
       end
-      assert.matches("%.lua:12: this change is undone", nodes:log("n0"))
+      assert.matches("%.lua:12: a callback cannot change a kept object", nodes:log("n0"))
     end)
   end
+end)
+
+describe("a callback that keeps an index", function()
+  local function restarted(at_init)
+    local nodes = testing.start(lab.script([[
+      local users, index = durable.keep("users", crdt.map.new()), durable.keep("index", dict.new())
+      users:on_change(function(name, mail) index:set(mail, name) end)
+      on("put", function() users:put("ann", "a@example.org") end)
+      node.on_init(function() ]] .. at_init .. " end)"), { disk = true })
+    lab.ask(nodes, "put")
+    nodes:run(1)
+    nodes:restart("n0")
+    nodes:run(1)
+    return nodes
+  end
+
+  it("is harmless if the index is complete", function()
+    assert.equal("", restarted(""):log("n0"))
+  end)
+
+  it("fails a test if the index would lack an entry", function()
+    assert.error_matches(function() restarted("index:clear()") end, "a callback cannot change")
+  end)
 end)

@@ -96,3 +96,12 @@ describe("a map whose changes are undone", function()
     assert.equal(1, effects)
   end)
 end)
+
+it("a map says what a removal has freed, but not what a write has replaced", function()
+  local host, freed = lab.start(), {}
+  host.modules["hearsay.internal.intake"].note_freed = function(text) table.insert(freed, text) end
+  host.map:put("k", 1)
+  host.map:put("k", 2)
+  host.map:remove("k")
+  assert.same({ "k2" }, freed)
+end)
