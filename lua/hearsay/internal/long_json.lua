@@ -72,6 +72,9 @@ return function(value)
       or (". It has the key %s, a %s: use a string, such as json.encode(key)"):format(tostring(key),
         type(key))), 0)
   end
+  if not texts[2] then
+    return texts[1] .. "\n" -- table.concat takes two copies, and fails without collecting garbage
+  end
   table.insert(texts, "\n")
   return table.concat(texts)
 end

@@ -205,6 +205,8 @@ static size_t send_lines(const struct child *c, FILE *lines, size_t count)
 {
   static char text[CLIENTS << 10];
   size_t sent = 0, length = 0;
+  if (feof(lines) || ferror(lines))
+    return 0;
   for (; sent < count && fgets(text + length, 1 << 10, lines) != nullptr; sent++)
     length += strlen(text + length);
   send_line(c, text, length);

@@ -31,7 +31,8 @@ local BYTES_AN_ENTRY = 32
 -- two comparisons is a power of two near sqrt(n / EARLY), but at most MAX_PERIOD. A large state can
 -- lengthen the period further.
 local EARLY, MAX_PERIOD = 16, 32
-local MAX_STATE = 4 << 20 -- bytes; a larger state is not compared
+-- A state of more bytes is not compared or reloaded, since that takes several copies of it.
+local MAX_STATE = math.min(4 << 20, host.max_memory // 8)
 -- We test `save` and `load` after the 1st, 2nd, 4th, 8th, .. entry that holds changes, until this
 -- many such entries have been applied.
 local LAST_RELOAD = 256

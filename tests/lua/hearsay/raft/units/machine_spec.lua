@@ -539,11 +539,11 @@ it("a Raft machine tries a failed snapshot again once its log has doubled", func
   local host, server = bench.follower({ snapshot = 2 })
   host.expects_errors = true
   bench.commit(host, 2).list = { print }
-  bench.commit(host, 2).list = {}
+  bench.commit(host, 4).list = {}
   server.options.snapshot = 100
   local indexes = {}
   for i = 1, 3 do
-    bench.commit(host, 1):run(0.01)
+    bench.commit(host, 4 + i):run(0.01)
     indexes[i] = server.log.snapshot.index
   end
   assert.same({ 2, 6, 6 }, indexes)
