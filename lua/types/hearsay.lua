@@ -39,7 +39,8 @@ local node = {}
 ---Nothing is undone once the handler has sent a message, started or cancelled a task or a timer,
 ---merged a state into a map, or changed an object that is not kept; nor if the script keeps an
 ---object of its own class. The client then gets error 13, the log names the lines of the change and
----of the error, and a test fails. The same goes for a refusal after a change and a wait.
+---of the error, and a test fails. The same goes for a refusal after a change and a wait, and for
+---any failure after a change and a `node.rpc`.
 ---
 ---Raises on a second handler for a type. If the library uses the type, such as "batch", it sends
 ---"hearsay.batch" instead

@@ -120,7 +120,7 @@ struct task *task_new(struct node *n, enum task_kind kind, lua_CFunction functio
   t->request_left_us = kind == TASK_MESSAGE ? LONG_JOB_US : 0;
   t->figure = nullptr;
   t->spawned_at = t->changed_at = 0;
-  t->has_lasting_change = false;
+  t->has_lasting_change = t->has_final_step = false;
   t->role = ROLE_NONE;
   t->serial = ++n->task_serial;
   t->src.length = 0;
@@ -168,7 +168,7 @@ int task_run(struct task *t, int arguments, struct error *e)
   struct node *n = t->node;
   int results;
   n->current = t;
-  n->undo.step = (struct undo_step){};
+  n->undo.step = (struct undo_step){.is_final = t->has_lasting_change && t->has_final_step};
   watchdog_begin(t->co, &n->limits);
   OBSERVER_NOTE(n, NODE_TASK_RUNS, .task = t);
   int status = lua_resume(t->co, n->L, arguments, &results);
@@ -188,8 +188,10 @@ int task_run(struct task *t, int arguments, struct error *e)
     n->undo.step.has_failed |= status != LUA_OK && status != LUA_YIELD;
     undo_end_step(t);
   }
-  if (status == LUA_YIELD)
+  if (status == LUA_YIELD) {
+    t->has_final_step |= n->undo.step.is_final;
     return 0;
+  }
   if (status != LUA_OK)
     error_set(e, "%s", state_error_text(t->co, status));
   end(t, status == LUA_OK);

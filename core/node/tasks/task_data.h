@@ -30,6 +30,7 @@ struct task {
   uint8_t may_add_data;  /* it has had an effect, so a full memory must not stop it: see intake.h */
   uint8_t has_heir;      /* it has spawned a task that counts as part of the same request */
   bool has_lasting_change; /* it has changed an object of the library, and waited since */
+  bool has_final_step;     /* one of its earlier steps was final: see undo.h */
   enum task_role role;
   uint64_t serial; /* numbers the node's tasks, from 1 */
   /* how much longer it counts as a request rather than a background job */

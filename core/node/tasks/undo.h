@@ -8,6 +8,8 @@
  * A step is undone wholly or not at all. It becomes *final* when it does something that cannot be
  * taken back: it sends a message, starts a task or a timer, or changes an object that is not kept.
  * An object that the task has made itself does not count, like any other table of the script.
+ * Once a task has both left a change and had a final step, all its later steps are final. They may
+ * give back what it has reserved for a request that has failed, and an undo would take that again.
  *
  * Nor is a step undone that the script ends with its own call of `error`, or whose __close handlers
  * clean up after an earlier step. The script has then chosen the state that it leaves. */

@@ -175,6 +175,8 @@ describe("a clean-up after an earlier step is not undone", function()
     ["before an error of the script"] = "node.sleep(0.1) " .. CLEAN .. 'error("no")',
     ["before a refusal that is raised again"] = "node.sleep(0.1) "
       .. "local _, err = pcall(count.add, count, -1) " .. CLEAN .. "error(err)",
+    ["after a request that has failed"] = 'local reply = node.rpc("n0", { type = "note" }, 0.1) '
+      .. CLEAN .. 'assert(reply, "no reply")',
     ["in a __close handler"] = "local _ <close> = setmetatable({}, { __close = function() "
       .. CLEAN .. "end }) node.sleep(0.1) local _ = {} + 1",
   }) do
