@@ -280,6 +280,18 @@ static int load_file(lua_State *L)
   return require_load_file(L, luaL_checkstring(L, 1), lua_toboolean(L, 2));
 }
 
+/* read_source(path): the text of a script or a module, or nothing: see require_read_source. */
+static int read_source(lua_State *L)
+{
+  const char *path = luaL_checkstring(L, 1);
+  struct bytes *text = value_scratch(L);
+  text->length = 0;
+  if (!require_read_source(L, path, text))
+    return 0;
+  lua_pushlstring(L, text->data, text->length);
+  return 1;
+}
+
 /* is_utf8(text): whether utf8.len accepts a string. This is ten times as fast for ASCII. */
 static int is_utf8(lua_State *L)
 {
@@ -419,6 +431,7 @@ int bind_host(lua_State *L)
                                        {"note_undo", note_undo},
                                        {"open_undo", open_undo},
                                        {"pending", pending},
+                                       {"read_source", read_source},
                                        {"refuse", refuse},
                                        {"report_error", task_handle_error},
                                        {"running", running},

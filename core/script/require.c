@@ -2,6 +2,7 @@
  * Lua's memory, because its length would shift all later addresses. */
 #include "script/require.h"
 
+#include "base/bundle.h"
 #include "script/chunks.h"
 #include "script/globals.h"
 #include "script/state_data.h"
@@ -240,12 +241,34 @@ static bool is_below(const char *real_path, const char *folder)
   return strncmp(real_path, real_folder, length) == 0 && (length == 1 || real_path[length] == '/');
 }
 
+static bool is_lua_file(const char *path)
+{
+  const char *extension = strrchr(path, '.');
+  return extension != nullptr && strcmp(extension, ".lua") == 0;
+}
+
+/* Returns whether the sandbox lets a script load the file at `real_path`. */
+static bool is_in_reach(const struct state_data *d, const char *real_path)
+{
+  return is_below(real_path, ".") ||
+         (d->folders.length > 0 && is_below(real_path, d->folders.data));
+}
+
+bool require_read_source(lua_State *L, const char *path, struct bytes *text)
+{
+  const struct state_data *d = state_data(L);
+  char real_path[PATH_MAX];
+  const bool is_allowed =
+    !d->is_sandboxed || bundle_find(path) != nullptr ||
+    (is_lua_file(path) && realpath(path, real_path) != nullptr && is_in_reach(d, real_path));
+  return is_allowed && bundle_read(path, text) == 0;
+}
+
 int require_load_file(lua_State *L, const char *path, bool skips_cache)
 {
   const struct state_data *d = state_data(L);
-  const char *extension = strrchr(path, '.');
   char real_path[PATH_MAX];
-  if (extension == nullptr || strcmp(extension, ".lua") != 0)
+  if (!is_lua_file(path))
     return 0;
   chunks_note_look(path);
   if (realpath(path, real_path) == nullptr)
@@ -253,8 +276,7 @@ int require_load_file(lua_State *L, const char *path, bool skips_cache)
   globals_guard_file(L, path);
   if (!d->is_sandboxed)
     return luaL_loadfilex(L, path, "t") == LUA_OK ? 1 : lua_error(L);
-  if (!is_below(real_path, ".") &&
-      !(d->folders.length > 0 && is_below(real_path, d->folders.data))) {
+  if (!is_in_reach(d, real_path)) {
     lua_pushfstring(
       L, "%s: a sandboxed script loads only files below its own folder or the working folder",
       path);

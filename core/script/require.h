@@ -32,4 +32,8 @@ void require_add_folder(lua_State *L, const char *folder);
  * of chunks unless `skips_cache`. */
 int require_load_file(lua_State *L, const char *path, bool skips_cache);
 
+/* Appends the text of a file that require_load_file may load, or of a bundled one, to `text`.
+ * Returns false if there is no such file, or it cannot be read. */
+[[nodiscard]] bool require_read_source(lua_State *L, const char *path, struct bytes *text);
+
 #endif

@@ -232,8 +232,8 @@ function Host:tend_drain(now)
   end
   if self.drain then
     self.program:announce_stop()
-    local has_nobody_to_tell = (#self.ids == 1 or self.program:may_end())
-      and self.relay.unanswered == 0
+    local has_nobody_to_tell = (#self.ids == 1 and not self.program.is_stopping
+      or self.program:may_end()) and self.relay.unanswered == 0
     self.is_over = self.is_over or self.drain:advance(now, self.program.child.process,
       has_nobody_to_tell and -math.huge or self.active_at)
   end

@@ -49,7 +49,7 @@ local WITHOUT_PAGE = "hearsay.kafka.recovery"
 -- These folders of lua/hearsay have only internal modules.
 local PRIVATE_FOLDERS = {
   "crdt/map", "crdt/or_set", "durable", "flow", "gossip/hub", "gossip/link", "internal", "outbox",
-  "topology", "raft/guards", "raft/machine", "raft/protocol",
+  "topology", "raft/fingerprint", "raft/guards", "raft/machine", "raft/protocol",
 }
 
 function files.is_in_private_folder(path)
@@ -64,7 +64,8 @@ end
 --- The other internal modules. A C file is internal unless its first comment has @module.
 files.internal = {
   "brief", "codes", "digest", "dispatch", "kafka.gaps", "malformed", "take_options",
-  "raft.guards", "raft.machine", "raft.progress", "raft.server", "raft.status", "raft.watchers",
+  "raft.fingerprint", "raft.guards", "raft.machine", "raft.progress", "raft.server", "raft.status",
+  "raft.watchers",
   "crdt.changes", "crdt.delta", "crdt.elements", "crdt.names", "crdt.replica", "crdt.states",
   "crdt.arguments", "crdt.storage", "crdt.write_time",
   "gossip.graph", "gossip.mismatch", "gossip.policies", "gossip.reconcile",

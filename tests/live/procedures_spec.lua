@@ -96,17 +96,16 @@ describe("an operator of Raft", function()
     assert.matches("total.lua:8: ", report.latest_script_error.text)
 
     machines.stop({ hosts.n0 }, "KILL") -- a clean stop would leave no entry to apply again
-    local before = shell.read(log_of("n0"))
-    boot("n0", "offers=false applies=false", "--restart")
-    await_status("n0 is down: .*entry %d+ .*total.lua:5: .*Run the script that wrote it")
-    local records = "raft%[.*[^\0]" -- opening a log syncs it, and notes that in its header
-    assert.equal(assert(before:match(records)), shell.read(log_of("n0")):match(records))
+    boot("n0", "offers=false applies=false")
+    await_status("n0 notes: raft: this node waits until all running nodes.*\nhealthy\n")
+    assert.equal(11, cluster:ask("n0", { type = "read" }).code)
+    assert.equal(10, total_at("any"))
 
     for _, parameters in ipairs({ "", "snapshot=1", "applies=false" }) do
       for _, id in ipairs(IDS) do
         stop(id)
         boot(id, "offers=false " .. parameters)
-        assert.equal(10, total_at(id))
+        assert.equal(10, total_at(parameters == "applies=false" and "any" or id))
         local screen = await_status(".*\nhealthy\n")
         assert.equal(id ~= "n2", screen:find("a deployment is under way") ~= nil)
       end
@@ -123,8 +122,9 @@ describe("an operator of Raft", function()
         local ok, err = group:change("nail")
         return ok and { type = "add_ok", row = rows.nail }, err
       end)]]
-    new = new:gsub("durable = true,", "%0 deadline = 4,")
-    local old = new:gsub("version = 1,.-\n  end,", "")
+    new = new:gsub('name = "inventory",', "%0 deadline = 4,")
+    local old = new:gsub("version = 1,.-\n  end,", ""):gsub(", revision = 0", "")
+      :gsub(", row%.revision %+ 1", ""):gsub(", row%.revision", "")
     cluster, hosts = machines.cluster("version", {}), {}
     local function deploy(id, script)
       stop(id)
@@ -137,9 +137,9 @@ describe("an operator of Raft", function()
     await_status("\nhealthy\n")
     for count, step in ipairs({ { "n0", new }, { "n0", old }, { "n0", new }, { "n1", new } }) do
       deploy(table.unpack(step))
-      assert.same({ count = count }, cluster:insist(step[1], { type = "add" }).row)
+      assert.same({ count = count }, cluster:insist("n2", { type = "add" }).row)
     end
-    await_status("version 0; version 1 waits for n2\n.*\nhealthy\n")
+    await_status("n1 notes: raft: this node waits until.*\nhealthy\n")
     deploy("n2", new)
     await_status("raft version = 1")
     for i, id in ipairs(IDS) do
@@ -160,6 +160,16 @@ describe("an operator of Raft", function()
     assert.equal(0, (hosts[leader]:signal("TERM"):said("hands over to"):ended()))
     boot(leader)
     expect_everywhere(5)
+  end)
+
+  it("stops a node without peers right after a write, and changes its `apply`", function()
+    cluster, hosts = machines.cluster("lone", { nodes = 1 }), {}
+    boot("n0")
+    cluster:insist("n0", { type = "double" }) -- so changes never pause
+    cluster:insist("n0", { type = "add", n = 5 })
+    assert.equal(0, (hosts.n0:signal("TERM"):ended()))
+    boot("n0", "applies=false")
+    assert.equal(5, total_at("n0"))
   end)
 
   it("lets only a new version drop a field, and gets that field back", function()

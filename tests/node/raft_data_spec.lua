@@ -3,6 +3,9 @@
 
 local shell = dofile("tests/helpers/shell.lua")
 
+-- A node alone leads after up to 0.75 s, and a busy machine may add more than the rest of the
+-- default deadline. The request would then get error 11.
+local PATIENT = " deadline=30"
 local LIN_KV, LOCK = "challenges/lin_kv.lua", "challenges/examples/lock.lua"
 local WRITE, READ = { type = "write", key = 1, value = "a" }, { type = "read", key = 1 }
 
@@ -25,21 +28,22 @@ describe("a real Raft node", function()
   end
 
   it("refuses the data of another of our services", function()
-    assert.equal("write_ok", ask(LIN_KV, WRITE).type)
+    assert.equal("write_ok", ask(LIN_KV .. PATIENT, WRITE).type)
     assert.matches('data of the service "lin%-kv"',
       ask(LOCK, { type = "acquire", name = "a", seconds = 1 }).text)
-    assert.equal("a", ask(LIN_KV, READ).value)
+    assert.equal("a", ask(LIN_KV .. PATIENT, READ).value)
   end)
 
   it("serves after a crash if only comments and indentation have changed", function()
-    ask(LIN_KV, WRITE)
-    assert.equal("a", ask(edited("\nfunction ", "\n-- It's a note.\n\n  function "), READ).value)
+    ask(LIN_KV .. PATIENT, WRITE)
+    local script = edited("\nfunction ", "\n-- It's a note.\n\n  function ")
+    assert.equal("a", ask(script .. PATIENT, READ).value)
   end)
 
   it("never changes an acknowledged value after a crash", function()
-    ask(LIN_KV, WRITE)
+    ask(LIN_KV .. PATIENT, WRITE)
     local reply = ask(edited("values:set%(key, value%)", 'values:set(key, "0")'), READ)
-    assert.truthy(reply.value == "a" or reply.text:find("Run the earlier script"))
-    assert.equal("a", ask(LIN_KV, READ).value)
+    assert.truthy(reply.value == "a" or reply.text:find("Run lin_kv.lua deadline=30 "))
+    assert.equal("a", ask(LIN_KV .. PATIENT, READ).value)
   end)
 end)

@@ -28,7 +28,6 @@ local running = coroutine.running
 ---@field at_init function[] run as soon as the node has its id, and must not wait
 ---@field loads function[] load the objects of durable.keep
 ---@field on_init function[] the functions of node.on_init
----@field last_on_init function? runs after those
 ---@field takes_topology fun(): boolean hearsay.dispatch sets this, since it has the handlers
 ---@field unfinished_inits table<thread, integer?> the coroutines of those that have begun, and not
 ---   returned, each with its function's place in `on_init`
@@ -44,12 +43,6 @@ local is_answered = false -- whether the node has answered init
 local is_overdue = false -- whether the start has taken longer than a request waits
 local loading ---@type hearsay.internal.loading? once a function has asked a service
 local has_warned = false
-
---- For `last_on_init`: whether nothing is left to run but that function and the reply to init.
----@return boolean
-function startup.is_set_up()
-  return host.pending() <= 2
-end
 
 -- The start of an error, as a text that a message can carry.
 ---@param err any
@@ -185,7 +178,6 @@ end
 -- Runs each function of on_init until it ends or waits, and then replies. Stops at a failure.
 ---@param msg table
 local function run_on_init(msg)
-  startup.on_init[#startup.on_init + 1] = startup.last_on_init
   if startup.loads[1] or host.has_file("hearsay.store") then
     table.insert(startup.on_init, 1, load_store)
   end

@@ -5,12 +5,15 @@
 local checkpoints = require "hearsay.raft.guards.checkpoints"
 local cluster = require "hearsay.internal.cluster"
 local comparison = require "hearsay.raft.guards.comparison"
+local deployment = require "hearsay.raft.guards.deployment"
 local history = require "hearsay.raft.guards.history"
 local node = require "hearsay"
+local old_crash = require "hearsay.raft.guards.old_crash"
 local rescue = require "hearsay.raft.guards.rescue"
+local rollout = require "hearsay.raft.guards.rollout"
 local service = require "hearsay.raft.guards.service"
 local setup = require "hearsay.raft.guards.setup"
-local succession = require "hearsay.raft.guards.succession"
+local startup = require "hearsay.internal.startup"
 local verdict = require "hearsay.raft.guards.verdict"
 local versions = require "hearsay.raft.guards.versions"
 
@@ -23,9 +26,10 @@ local versions = require "hearsay.raft.guards.versions"
 ---@field rescue? raft.Rescue Detects a `load` that alters a snapshot, if the server is durable.
 ---@field checkpoints raft.Checkpoints Takes snapshots early, so that no entry is applied again.
 ---@field setup raft.Setup Retries entries that failed because on_init had not finished.
----@field versions raft.Versions Upgrades the data once every server runs a newer script.
----@field succession? raft.Succession Keeps a changed script from serving what it has replayed after
----  a crash, if the server is durable.
+---@field versions raft.Versions Upgrades the data for a script with a higher version.
+---@field deployment raft.Deployment Lets one `apply` compute each entry.
+---@field has_stop? true The host has announced that this server is about to stop.
+---@field has_old_peer? true A survey has found a peer of release 0.19.0.
 ---@field private machine raft.Machine
 ---@field stranger? string Why this server must not join its peers. The text continues "this node".
 local Guards = {}
@@ -56,8 +60,9 @@ function Guards:start(server)
   self.versions = versions.new(server, self.history)
   if self.history then
     service.check(server.log, self.history, server.options.name)
-    self.succession = succession.read(server, self.versions:check_disk())
   end
+  self.deployment = deployment.new(server, self,
+    self.history and old_crash.has_left_changes(server, self.versions:check_disk()))
   self.checkpoints = checkpoints.new(server, self)
   self.comparison = comparison.start(server, self)
   self.verdict = verdict.new(server, self)
@@ -65,11 +70,11 @@ function Guards:start(server)
 end
 
 --- Records in the journal whose data it now holds. The server calls this before it votes or accepts
---- entries. Raises if the server needs a peer's state, and has no peers.
+--- entries.
 function Guards:take_part()
   local server = self.machine.server
+  self.deployment:forget_old_crash(false)
   if self.history then
-    assert(self.succession):begin()
     service.claim(server.log, self.history, server.options.name)
   end
 end
@@ -102,23 +107,13 @@ end
 --- Call this once the log has a leader's snapshot, and the machine has begun to load it.
 function Guards:after_install()
   self.verdict:after_install()
-  if self.succession then
-    self.succession:after_install()
-  end
-end
-
---- Whether the state comes from a replay that must not be used. This server must then not serve,
---- lead or save its state.
----@return boolean
-function Guards:distrusts_replay()
-  return self.succession ~= nil and self.succession.is_waiting
+  self.deployment:forget_old_crash(true)
 end
 
 --- Why the guards keep this server from serving, if they do. The text continues "this node".
 ---@return string?
 function Guards:why_unavailable()
-  return self.stranger or self.succession and self.succession:why_unavailable()
-    or self.verdict:why_unavailable()
+  return self.stranger or self.verdict:why_unavailable()
 end
 
 --- The log calls this before the leader's entries or snapshot replace the entries after an index.
@@ -126,9 +121,6 @@ end
 function Guards:before_overwrite(index)
   if self.history then
     self.history:rewind(index)
-  end
-  if self.succession then
-    self.succession:before_overwrite(index)
   end
 end
 
@@ -149,10 +141,7 @@ end
 ---@return string? why continues "this node"
 function Guards:why_refuse(deadline)
   local trouble = self.machine:why_unavailable()
-  if trouble and self:distrusts_replay() then
-    assert(self.succession):await_state(deadline)
-    trouble = self.machine:why_unavailable()
-  elseif trouble and self.verdict.is_outvoted then
+  if trouble and self.verdict.is_outvoted then
     self.verdict:await_repair(deadline)
     trouble = self.machine:why_unavailable()
   end
@@ -160,56 +149,136 @@ function Guards:why_refuse(deadline)
   if trouble and not may_wait then
     return trouble
   end
+  return self.deployment:why_refuse()
 end
 
---- Whether a follower may handle an append. If not, it must not answer either.
----@param has_snapshot boolean whether the append carries a part of a snapshot
----@return boolean
-function Guards:may_follow(has_snapshot)
-  if has_snapshot then
-    self.machine:replay() -- before the snapshot hides the entries
-    if self.setup:delays_replay() then
-      return false
-    end
+--- Lets a request wait if this server may be about to switch to its script. A request of on_init
+--- waits in any case, since its failure could keep the node from starting.
+function Guards:await_switch()
+  if self.deployment.is_waiting then
+    self.setup:note_request()
+    self.deployment:await_switch(startup.unfinished_inits[coroutine.running()] ~= nil)
   end
-  return not (self.history and self.history.refusal)
 end
 
---- Whether a follower should ask this leader for a snapshot, to repair its state.
+--- Returns the index that a snapshot must reach, if a follower should ask this leader for one.
 ---@param leader string
 ---@param leader_commit integer the highest commit index that it has sent
----@return boolean
-function Guards:wants_state_of(leader, leader_commit)
-  if self:distrusts_replay() then
-    return assert(self.succession):wants_state(leader_commit)
+---@param offer? integer the index that it offers
+---@return integer?
+function Guards:wanted_snapshot(leader, leader_commit, offer)
+  if self.deployment:needs_any_state(leader_commit)
+    or self.verdict.is_outvoted and self.verdict:wants_state_of(leader) then
+    return math.max(1, self.machine.server.commit)
   end
-  return self.verdict.is_outvoted and self.verdict:wants_state_of(leader)
+  return offer and self.deployment:takes_offer(offer) and offer or nil
 end
 
---- Returns the two fields that the guards add to a follower's ack.
----@return integer? script_version
----@return boolean wants_vote
-function Guards:ack_fields()
-  return self.setup:ready_version(), self.comparison:wants_vote()
+--- Adds the guards' fields to a follower's ack. A leader switches to a script as soon as the last
+--- server names it, so this one does that only after its setup. A leader of release 0.19.0 reads
+--- `script_version` in place of `fingerprint`.
+---@param ack table
+function Guards:add_to_ack(ack)
+  if self.setup:is_ready() then
+    ack.fingerprint = self.deployment.own.fingerprint
+    ack.script_version = self.machine.server.options.version
+  end
+  ack.lacks, ack.is_stopping = self.deployment:lack(), self.has_stop
+  ack.applied = ack.lacks and self.deployment:ability().applied
+  ack.wants_vote = self.comparison:wants_vote() or nil
 end
 
---- Notes the version of a peer's script, from its answer to raft_survey.
----@param version integer
-function Guards:note_peer_version(version)
-  self.versions.first = math.min(self.versions.first, version)
+--- Notes whether the leader of a follower waits for a deployment.
+---@param waits? boolean
+function Guards:note_leader(waits)
+  self.deployment.leader_waits = waits
 end
 
---- Returns the version that the first entry of a new group sets, or 0 for none.
----@return integer
-function Guards:first_version()
-  return self.versions.first
+--- Notes that this server is about to stop.
+function Guards:note_stop()
+  self.has_stop = true
 end
 
---- Returns the version to which the leader should upgrade the group in this round, if any.
+---@return boolean
+function Guards:is_stopping()
+  return self.has_stop == true
+end
+
+--- Whether this server waits for a deployment, and so neither applies changes nor serves.
+---@return boolean
+function Guards:is_waiting()
+  return self.deployment.is_waiting
+end
+
+--- Whether a leader may append the changes of a follower with this fingerprint.
+---@param fingerprint? string
+---@return boolean
+function Guards:is_in_force(fingerprint)
+  return self.deployment:is_in_force(fingerprint)
+end
+
+--- Returns what the guards add to this server's answer to raft_survey.
+---@return raft.Ability
+function Guards:ability()
+  return self.deployment:ability()
+end
+
+--- Notes a peer's answer to raft_survey.
+---@param reply {ability: raft.Ability?}
+function Guards:note_peer(reply)
+  self.has_old_peer = self.has_old_peer or not reply.ability or nil
+end
+
+--- Whether some server could apply the entries that this one would commit as the leader.
+---@return boolean
+function Guards:can_be_applied()
+  return self.deployment:can_be_applied()
+end
+
+--- Whether the deployment lets this leader hand over to a follower.
+---@param peer raft.Peer
+---@return boolean
+function Guards:may_succeed(peer)
+  return rollout.may_succeed(self.deployment, peer)
+end
+
+--- Whether this leader waits for a deployment, and a follower is closer to serving.
+---@return boolean
+function Guards:has_better_leader()
+  return self.deployment.is_waiting and rollout.has_better(self.deployment)
+end
+
+---@param self raft.Guards
+---@return integer? version the script's, if the data has a lower one
+local function new_version(self)
+  return self.versions.own > self.versions.group and self.versions.own or nil
+end
+
+--- Returns the version and the rules that a leader's first entry sets, if any.
+---@param is_new_group boolean
+---@return integer?
+---@return raft.Rules?
+function Guards:first_settings(is_new_group)
+  if is_new_group then
+    return new_version(self), not self.has_old_peer and self.deployment.own or nil
+  end
+  return nil, self.deployment:repeated_rules()
+end
+
+--- Returns the version and the rules that the leader should log in this round, if any.
 ---@param replication raft.Replication
 ---@return integer?
-function Guards:due_version(replication)
-  return self.versions:due(replication)
+---@return raft.Rules?
+function Guards:due_settings(replication)
+  if rollout.is_switch_due(self.deployment, replication) and self.setup:is_ready() then
+    return new_version(self), self.deployment.own
+  end
+end
+
+--- Decides which waiting followers the leader offers a snapshot in this round.
+---@param replication raft.Replication
+function Guards:make_offers(replication)
+  rollout.make_offers(self.deployment, replication)
 end
 
 --- Takes a checkpoint for a server that is about to stop. The log keeps the changes if this fails.
@@ -217,9 +286,6 @@ end
 function Guards:try_checkpoint(is_forced)
   if is_forced or self.checkpoints:is_affordable() then
     pcall(self.checkpoints.take, self.checkpoints)
-  end
-  if is_forced and self.succession then
-    pcall(self.succession.note_stop, self.succession)
   end
 end
 

@@ -55,12 +55,12 @@ local raft = {}
 
 ---@class hearsay.raft.start.options
 ---@field name? string names the service, such as "locks". A durable node stores the name with its data, and then refuses to start with a script that has another name, or none
----@field apply fun(operation:any):any,any applies an operation to the state, and returns the result. To reject the operation, it returns nil and an error of hearsay.errors, or raises that error. It must depend only on the operation, the state and `group:time()`, and must not wait. The operation is a copy, so `apply` may keep or modify it
+---@field apply fun(operation:any):any,any applies an operation to the state, and returns the result. To reject the operation, it returns nil and an error of hearsay.errors, or raises that error. It must depend only on the operation, the state and `group:time()`, and must not wait. Read its settings in the main part, so that a deployment notices when they change. The operation is a copy, so `apply` may keep or modify it
 ---@field save? fun():any returns the state, which must be JSON. Nodes compare it, so leave caches out, and sort rows before you number, sum or join them. The node handles no messages while it encodes the result, so use `state` for more than a few megabytes
 ---@field load? fun(saved:any) replaces the state by a saved one
 ---@field state? table in place of `save` and `load`: a state that is saved in parts. Use a hearsay.dict, or an object with its methods `parts`, `clear` and `add`. Do not repeat a label such as `kind = "users"` in each part, but make it a key. `add` gets a snapshot of an earlier script's `save` as a single part
 ---@field durable? boolean keeps the log on this node's disk; default: `node.has_disk`
----@field version? integer the version of `apply` and of the state's form. A script without one has version 0
+---@field version? integer the version of the state's form. Raise it to convert the data in `upgrade`. A script without one has version 0
 ---@field upgrade? fun(from:integer,to:integer) converts the state when the group's version rises, which may be by more than 1. The rules for `apply` hold for it too. If it raises, the node stops serving until it restarts with a corrected script
 ---@field window? number (default 0.03) seconds for which the leader collects requests into one batch. A longer window saves messages and adds latency
 ---@field election? number (default 0.5) the minimum election timeout: seconds that a node waits for a silent leader before it starts an election. Allow ten round trips or more
@@ -85,9 +85,8 @@ function raft.start(options) end
 ---at all nodes. In `load` it is that of the snapshot. Elsewhere it is that of this node's state,
 ---which is up to date after `group:read()`.
 ---
----Raise the script's `version` whenever you change `apply` or the form of the state, and keep the
----old behaviour while this number is lower. A new group upgrades from version 0 at its first entry.
----See `hearsay help operations#change-a-script-that-uses-raft`.
+---A new group upgrades from version 0 at its first entry. See
+---`hearsay help operations#convert-the-data-of-raft`.
 ---@return integer # at most the script's `version`; 0 before the first entry
 function raft.version() end
 

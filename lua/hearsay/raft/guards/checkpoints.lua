@@ -1,10 +1,10 @@
 -- Decides when a durable server takes a snapshot although its log is still short. Such a snapshot
 -- is called a checkpoint.
 --
--- After a restart, the script applies the entries since the last snapshot again. If `apply` was
--- changed meanwhile, that would rewrite acknowledged changes. So a server takes a checkpoint when
--- the changes pause, and when it stops (hearsay.raft.protocol.handover). Under a steady load it
--- takes none, since a crash would find newer entries anyway.
+-- After a restart, the script applies the entries since the last snapshot again. A script with
+-- another `apply` must not do that, and so would lack the state. So a server takes a checkpoint
+-- when the changes pause, and when it stops (hearsay.raft.protocol.handover). Under a steady load
+-- it takes none, since a crash would find newer entries anyway.
 --
 -- A snapshot costs as much as the state is large, so checkpoints have a budget of bytes.
 
@@ -20,8 +20,6 @@ local CREDIT = 60 -- checkpoints may use the budget of this many seconds in adva
 ---@field guards raft.Guards
 ---@field changed integer The state has not changed since the entry at this index.
 ---@field polled integer The value of `changed` at the last poll.
----@field inherited integer An earlier script may have applied the entries up to this index. They
----  alone cause no checkpoint, so that a rollback can still undo their replay.
 ---@field paid_at number The time until which earlier checkpoints have used the budget.
 local Checkpoints = {}
 Checkpoints.__index = Checkpoints
@@ -32,22 +30,20 @@ local checkpoints = {}
 ---@param guards raft.Guards
 ---@return raft.Checkpoints
 function checkpoints.new(server, guards)
-  local history = guards.history
-  local is_new_script = history and (history.scripts.current or history.script) ~= history.script
-    and not assert(guards.succession).is_same_code
   return setmetatable({ server = server, guards = guards, changed = 0, polled = 0,
-    paid_at = node.now(),
-    inherited = history and is_new_script and history.inherited or 0 }, Checkpoints)
+    paid_at = node.now() }, Checkpoints)
 end
 
 -- Whether the last snapshot and the log may hold data that the state has lost. A checkpoint would
--- then make the loss permanent.
+-- then make the loss permanent. What a `load` has lost has a backup. So that does not count for a
+-- server that stops, whose next script needs the state, if only to correct `load`.
 ---@param guards raft.Guards
 ---@param snapshot raft.Snapshot
 ---@return boolean
 local function is_in_doubt(guards, snapshot)
-  return guards.history.doubt ~= nil or guards.rescue:has_altered(snapshot.index)
-    or guards.verdict.is_outvoted or next(startup.unfinished_inits) ~= nil
+  return guards.history.doubt ~= nil or guards.verdict.is_outvoted
+    or next(startup.unfinished_inits) ~= nil
+    or guards.rescue:has_altered(snapshot.index) and not guards:is_stopping()
 end
 
 --- Whether the state has changes that the snapshot lacks, and is fit to be saved.
@@ -55,7 +51,7 @@ end
 function Checkpoints:is_needed()
   local log, machine = self.server.log, self.server.machine
   local changed = math.min(self.changed, machine.applied) -- a leader's snapshot may be older
-  return self.guards.history and changed > math.max(log.snapshot.index, self.inherited)
+  return self.guards.history and changed > log.snapshot.index
     and machine:is_usable() and machine.failed_saves == 0 and not log.failure and log:is_final()
     and not is_in_doubt(self.guards, log.snapshot)
 end

@@ -41,7 +41,6 @@ local PAUSE = 0.001 -- seconds between two steps
 ---@field began number The time when this server first heard of that comparison.
 ---@field ballots table<string, raft.Ballot> The ballots received for that comparison, by server.
 ---@field script? string The hash of this server's script, once it is known.
----@field is_mixed boolean A ballot of that comparison comes from another script.
 ---@field is_untested boolean The state was loaded, and has not taken part in a comparison since.
 ---@field index integer|false The index of the entry after which this server must hash its state, or
 ---  false if no hash is pending. The state machine pauses after that entry until `run` starts.
@@ -66,7 +65,7 @@ function comparison.start(server, guards)
   local history = guards.history
   local self = setmetatable({ server = server, guards = guards, began = node.now(),
     name = { term = 0, number = 0, index = 0, ids = {} }, ballots = {}, index = false, bytes = 0,
-    disputed = {}, script = history and history.script or nil, is_mixed = false,
+    disputed = {}, script = history and history.script or nil,
     is_untested = history and server.log.term > 0, has_failed = false }, Comparison)
   messages.on("raft_compare", function(id, body) self:take(id, body) end)
   return self
@@ -88,11 +87,9 @@ function Comparison:take(id, body)
   local is_new = body.term > known.term or body.term == known.term and body.number > known.number
   if is_new then
     self.name, self.began, self.ballots, self.index = body, node.now(), {}, body.index
-    self.is_mixed = false
   end
   if body.hash and body.term == self.name.term and body.number == self.name.number then
     self.ballots[id] = body
-    self.is_mixed = self.is_mixed or body.script ~= nil and body.script ~= own_script(self)
     self.guards.verdict:judge(self.name, self.ballots)
   end
   if is_new then
@@ -112,12 +109,10 @@ function Comparison:note_new_state()
   end
 end
 
---- Whether this server asks for an early vote: its state is untested or outvoted, or different
---- scripts are applying new entries.
+--- Whether this server asks for an early vote: its state is untested or outvoted.
 ---@return boolean
 function Comparison:wants_vote()
-  return self.is_untested or self.guards.verdict.is_outvoted
-    or self.is_mixed and self.server.commit > self.name.index
+  return (self.is_untested or self.guards.verdict.is_outvoted) and not self.guards:is_waiting()
 end
 
 ---@param self raft.Comparison
@@ -199,15 +194,6 @@ local function hash_state(self, is_vote)
   return { hash = sum, vote = vote }
 end
 
--- Whether the script's `load` has converted the data to a version that the group has yet to reach.
--- The state then differs on purpose, so the server abstains from votes.
----@param guards raft.Guards
----@return boolean
-local function is_converted(guards)
-  local rescue, versions = guards.rescue, guards.versions
-  return rescue ~= nil and versions.own > versions.group and rescue:alters_data()
-end
-
 --- Resumes the state machine, which has paused at the comparison's index, then hashes the state and
 --- sends the hash to the other servers. Call it in a new task, because it sleeps.
 function Comparison:run()
@@ -218,7 +204,7 @@ function Comparison:run()
   end
   self.index = false
   machine:plan_step(0)
-  if not machine:can_read_state() then
+  if not machine:can_read_state() or self.guards:is_waiting() then
     return
   end
   self.is_untested = false
@@ -228,7 +214,7 @@ function Comparison:run()
   local _ <close> = setmetatable({}, { __close = function() machine.reader = false end })
   machine.reader = true
   local shortages = host.shortages()
-  local ok, ballot = pcall(hash_state, self, name.is_vote and not is_converted(self.guards))
+  local ok, ballot = pcall(hash_state, self, name.is_vote)
   machine.reader = false
   if ok and ballot then
     broadcast(self, name, ballot)
@@ -240,17 +226,13 @@ function Comparison:run()
 end
 
 -- Groups the servers by hash. For example, { "n0 n2", "n1" } means that only n1 differs.
--- Different scripts may split equal states into different parts, so their votes count instead.
 ---@param self raft.Comparison
 ---@return string[]
 local function groups_of(self)
-  local groups, places, by_vote = {}, {}, self.is_mixed
-  for _, ballot in pairs(self.ballots) do
-    by_vote = by_vote and ballot.vote ~= nil
-  end
+  local groups, places = {}, {}
   for _, id in ipairs(cluster.ids) do
     local ballot = self.ballots[id]
-    local hash = ballot and (by_vote and ballot.vote or ballot.hash)
+    local hash = ballot and ballot.hash
     if places[hash] then
       groups[places[hash]] = groups[places[hash]] .. " " .. id
     elseif hash then
@@ -337,7 +319,7 @@ end
 local function begin(self, peers, is_vote)
   local server, ids = self.server, { node.id }
   for _, peer in ipairs(peers) do
-    if peer.echo and not peer:is_silent() then
+    if peer.echo and not (peer:is_silent() or peer.lacks) then
       table.insert(ids, peer.id)
     end
   end

@@ -77,7 +77,7 @@ end
 ---@param log raft.Log
 ---@param state raft.State
 ---@param droppable? integer[] the hashes of values that may be gone: `added` of an earlier result
----@param goes_on? fun(): boolean see snapshot_text.in_steps
+---@param goes_on fun(): boolean see snapshot_text.in_steps
 ---@return raft.Losses
 function losses.find(log, state, droppable, goes_on)
   local function each(next_line, visit)
@@ -110,7 +110,7 @@ function losses.find(log, state, droppable, goes_on)
   end
   add_saved(1)
   node.sleep(TICK)
-  assert(not goes_on or goes_on(), "a snapshot has replaced the state")
+  assert(goes_on(), "a snapshot has replaced the state")
   add_saved(-1)
   local has_lost, first = false, nil
   for _, loss in pairs(lost) do

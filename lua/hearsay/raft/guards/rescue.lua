@@ -65,7 +65,7 @@ local MAX_DECODED = 1 << 20
 ---@field stored string `checked` in JSON, as it was read from the journal or last written to it.
 ---@field first_index integer The index of the snapshot that was on the disk at the start.
 ---@field found? raft.Change A detected change whose snapshot has not been backed up yet.
----@field report? fun() Updates the node's status. Nothing is written until `start` sets it.
+---@field report? fun() Updates the node's status. `start` sets it.
 local Rescue = {}
 Rescue.__index = Rescue
 
@@ -102,12 +102,6 @@ end
 function Rescue:warning()
   local change = self.checked.change
   return change and describe(change), change and change.is_problem
-end
-
---- Whether the running script has altered the data of any snapshot that it has loaded.
----@return boolean
-function Rescue:alters_data()
-  return self.checked.altered ~= nil
 end
 
 --- Whether the running script adds a default or the time to the data of a snapshot. Its state may
@@ -153,9 +147,7 @@ local function save(self)
   end
 end
 
---- Allows this module to write to the disk, and saves the outcome of any earlier check. Call it
---- once the server is certain to start, and before it can take a snapshot. Waits for the disk if it
---- writes a backup.
+--- Clears a warning whose backup is gone. Call it before the server loads a snapshot.
 ---@param report fun() is called when `warning` may have changed
 function Rescue:start(report)
   local change = self.checked.change
@@ -170,7 +162,7 @@ end
 -- log's snapshot. It saves the script's state again, and compares the result with the snapshot.
 ---@param log raft.Log
 ---@param state raft.State
----@param goes_on? fun(): boolean
+---@param goes_on fun(): boolean
 ---@return "surely"|"maybe"|false
 local function differs(log, state, goes_on)
   local next_line, difference, proof, lost_bytes = log.snapshots:lines(log.snapshot), 0, 0, 0
@@ -245,7 +237,7 @@ end
 --- if it writes a backup.
 ---@param machine raft.Machine
 ---@param writer? string the hash of the script that wrote the snapshot
----@param goes_on? fun(): boolean returns false if the load was abandoned; see snapshot_text.read
+---@param goes_on fun(): boolean returns false if the load was abandoned; see snapshot_text.read
 function Rescue:check(machine, writer, goes_on)
   local log, checked, state = self.log, self.checked, machine.state
   local index, script = log.snapshot.index, self.script
@@ -270,7 +262,7 @@ function Rescue:check(machine, writer, goes_on)
     local has_looked, found = pcall(losses.find, log, state, droppable, goes_on)
     outcome = has_looked and found or { has_lost = true }
   end
-  if goes_on and not goes_on() then
+  if not goes_on() then
     return
   elseif not ok then
     node.log("hearsay: warning raft: cannot check whether the script keeps the data of snapshot "
@@ -300,9 +292,7 @@ function Rescue:check(machine, writer, goes_on)
     self.found = { index = index, field = find_field(log, state),
       is_problem = machine.server.options.version ~= nil and not must_keep }
   end
-  if self.report then
-    save(self)
-  end
+  save(self)
 end
 
 return rescue

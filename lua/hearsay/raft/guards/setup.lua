@@ -11,15 +11,14 @@
 -- - A new entry is retried only while an on_init function runs, and only during the first PATIENCE
 --   seconds. It is not retried if the group is new, or if every running on_init function has itself
 --   sent a request to the group.
--- - An upgrade waits up to PATIENCE seconds for a follower's on_init functions, unless the upgrade
---   is already in the log.
+-- - The switch to a new script waits for the same on_init functions as a new entry does.
 --
 -- Known limits:
 --
 -- - If `apply` runs too early and gives a different result without raising, this module does not
 --   notice.
 -- - If `apply` depends on a variable that only an earlier incarnation had set, it may raise in
---   every replay. A changed script is then refused until that error is fixed.
+--   every replay.
 
 local background = require "hearsay.raft.protocol.background"
 local node = require "hearsay"
@@ -59,22 +58,29 @@ local function is_founder(self)
   return self.began_empty and (server.status.progress.target or server.follower.leader_commit) <= 1
 end
 
+--- Whether no on_init function is left that may set up what `apply` or `upgrade` needs, or those
+--- have had their time.
+---@return boolean
+function Setup:is_ready()
+  for task in pairs(startup.unfinished_inits) do
+    if not self.askers[task] then
+      return node.now() >= self.deadline
+    end
+  end
+  return true
+end
+
 --- Whether an error in this entry may have occurred only because the script is still initializing,
 --- for example in an on_init function. If so, the entry should be retried later.
 ---@param index integer
 ---@return boolean
 function Setup:may_explain(index)
-  local history, is_early = self.history, node.now() < self.deadline
+  local history = self.history
   if history and index <= history.applied then -- this server has applied the entry before
-    return next(startup.unfinished_inits) ~= nil or is_early and not background.is_idle()
-  elseif is_early and not is_founder(self) and self.server.machine:can_retry() then
-    for task in pairs(startup.unfinished_inits) do
-      if not self.askers[task] then
-        return true
-      end
-    end
+    return next(startup.unfinished_inits) ~= nil
+      or node.now() < self.deadline and not background.is_idle()
   end
-  return false
+  return not (self:is_ready() or is_founder(self)) and self.server.machine:can_retry()
 end
 
 --- Stops the state machine if an entry raised more errors than before, and the cause may be that
@@ -86,8 +92,7 @@ end
 function Setup:hold(index, count, why)
   local server, history = self.server, self.history
   local is_new = count > (history and history.errors[index] or 0)
-  -- `server.follower` is nil during the replay at init, which runs only after the setup has ended.
-  if not (is_new and server.follower and self:may_explain(index)) then
+  if not (is_new and self:may_explain(index)) then
     return false
   end
   self.index = index
@@ -101,17 +106,6 @@ end
 local function is_holding(self)
   local machine = self.server.machine
   return machine.failure and self.index > 0 and machine.failed_at == self.index
-end
-
---- Whether the state machine is waiting to retry an entry that raised during the script's
---- initialization, and that only earlier scripts have applied. If the entry raises again, the
---- server must refuse the running script. So the follower must not install a snapshot meanwhile,
---- because that would skip the entry.
----@return boolean?
-function Setup:delays_replay()
-  local machine, history = self.server.machine, self.history
-  return history and self.index > machine.applied and machine:has_replay()
-    and history:is_new_to_script(self.index)
 end
 
 -- Restarts a stopped machine from its snapshot at once, without waiting for its retry timer.
@@ -141,17 +135,6 @@ function Setup:note_request()
   end
   retry(self)
   return true
-end
-
---- Returns the script version that a follower reports in its acks. The leader starts an upgrade as
---- soon as the last server reports the new version. So this returns nil while an on_init function
---- may still be setting up what `upgrade` needs, for at most PATIENCE seconds.
----@return integer?
-function Setup:ready_version()
-  if next(startup.unfinished_inits) and node.now() < self.deadline then
-    return nil
-  end
-  return self.server.options.version
 end
 
 --- Restarts the state machine if it stopped at a failing entry to wait for the script's

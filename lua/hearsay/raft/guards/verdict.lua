@@ -10,11 +10,8 @@
 -- - A state that came from a leader's snapshot is "unconfirmed" until it has agreed with a
 --   majority, or with all servers. Its ballot does not count either. Otherwise a damaged leader and
 --   its copy would outvote the server that is right.
--- - If a repaired server is outvoted again, and no server that serves runs its script, that script
---   is the cause. Another repair would not last, so the server waits for a rollback, or for the
---   deployment to reach a second server.
--- - A script that adds a default or the time to the data that it loads (see rescue.lua) would
---   always be blamed in that way. So only a majority that includes that script can outvote it.
+-- - A script may add a default or the time to the data that it loads (see rescue.lua), and so
+--   differ from servers that have not restarted. Only a majority that includes it can outvote it.
 --
 -- A durable server stores its standing in the journal, in the last record under the key "standing".
 
@@ -42,7 +39,6 @@ local POLL = 0.005 -- seconds between two checks while a request waits for a rep
 ---@field is_outvoted boolean Whether `standing` is "outvoted".
 ---@field sources table<string, boolean> The servers whose state may replace an outvoted state.
 ---@field was_repaired boolean The running script has been outvoted and repaired before.
----@field blames_script boolean The server is outvoted, and a repair would not last.
 ---@field has_backup boolean The backup of the outvoted state has been attempted.
 local Verdict = {}
 Verdict.__index = Verdict
@@ -57,7 +53,7 @@ function verdict.new(server, guards)
   local last = journal and cluster.peers[1] and journal:last(KEY)
   local standing = last and assert(journal):entries(KEY, last, 1)[1][2] or nil
   return setmetatable({ server = server, guards = guards, standing = standing,
-    is_outvoted = standing == "outvoted", sources = {}, was_repaired = false, blames_script = false,
+    is_outvoted = standing == "outvoted", sources = {}, was_repaired = false,
     has_backup = false }, Verdict)
 end
 
@@ -67,7 +63,7 @@ end
 local function set(self, standing)
   if standing ~= self.standing then
     self.standing, self.is_outvoted = standing, standing == "outvoted"
-    self.sources, self.blames_script, self.has_backup = {}, false, false
+    self.sources, self.has_backup = {}, false
     self.server.log:replace(KEY, standing or false)
   end
 end
@@ -75,10 +71,7 @@ end
 --- Why this server does not serve, if it is outvoted. The text continues "this node".
 ---@return string?
 function Verdict:why_unavailable()
-  if self.blames_script then
-    return "was outvoted again, since its script computes another state than the others'. Give "
-      .. "it their script, and raise `version` for a change of `apply`"
-  elseif self.is_outvoted then
+  if self.is_outvoted then
     return "has another state than the majority, and waits for the majority's"
   end
 end
@@ -115,17 +108,11 @@ end
 ---@param ballots table<string, raft.Ballot>
 ---@param majority? integer
 local function find_sources(self, ballots, majority)
-  local sources, has_twin = {}, false
+  self.sources = {}
   for id, ballot in pairs(ballots) do
     if id ~= node.id and ballot.vote and ballot.standing ~= "outvoted" then
-      sources[id] = majority == nil or ballot.vote == majority
-      has_twin = has_twin or ballot.script == ballots[node.id].script
+      self.sources[id] = majority == nil or ballot.vote == majority
     end
-  end
-  if has_twin or not self.was_repaired then
-    self.sources, self.blames_script = sources, false
-  elseif majority then
-    self.sources, self.blames_script = {}, true
   end
 end
 
@@ -225,7 +212,7 @@ end
 --- Waits while a repair may be under way, so that a short repair fails no request.
 ---@param deadline number the latest time to return
 function Verdict:await_repair(deadline)
-  while self.is_outvoted and not self.blames_script and node.now() < deadline do
+  while self.is_outvoted and node.now() < deadline do
     node.sleep(POLL)
   end
 end

@@ -1,9 +1,8 @@
--- Upgrades the group's data once every server runs a script with a higher `version`.
+-- Upgrades the group's data when a script with a higher `version` is put in force.
 --
--- Each ack reports the version of the follower's script. When all scripts have a higher version
--- than the data, the leader appends an entry with the lowest of their versions. At that entry, each
--- server backs up its state if it is durable, calls the script's `upgrade`, and takes a snapshot. A
--- new group upgrades at its first entry, before any change.
+-- The entry that names the new script (hearsay.raft.guards.deployment) also has its version. At
+-- that entry, a server backs up its state if it is durable, calls the script's `upgrade`, and takes
+-- a snapshot. A new group upgrades at its first entry, before any change.
 
 local codec = require "hearsay.raft.protocol.codec"
 local copies = require "hearsay.raft.guards.copies"
@@ -16,8 +15,6 @@ local snapshot_text = require "hearsay.raft.machine.snapshot_text"
 ---@field history raft.History|false
 ---@field own integer The script's version.
 ---@field group integer The version of this server's state.
----@field first integer The lowest script version among this server and the peers that it has
----  surveyed (see hearsay.raft.protocol.rejoin). A new group starts at this version.
 ---@field copied integer The index of the last upgrade entry for which a backup was attempted.
 local Versions = {}
 Versions.__index = Versions
@@ -29,8 +26,8 @@ local versions = {}
 ---@return raft.Versions
 function versions.new(server, history)
   local own = server.options.version or 0
-  return setmetatable({ server = server, history = history, own = own, group = 0, first = own,
-    copied = 0 }, Versions)
+  return setmetatable({ server = server, history = history, own = own, group = 0, copied = 0 },
+    Versions)
 end
 
 --- Returns an error message if data of this version is too new for the script, and otherwise nil.
@@ -47,7 +44,7 @@ end
 ---@return integer version of that data
 function Versions:check_disk()
   local log = self.server.log
-  local version = snapshot_text.version(log)
+  local version = snapshot_text.head(log).version or 0
   for index = log.snapshot.index + 1, self.history and self.history.applied or 0 do
     host.next_slice()
     version = codec.version(log:entry_at(index)) or version
@@ -59,52 +56,13 @@ function Versions:check_disk()
   return version
 end
 
----@param peer raft.Peer
----@return integer
-local function version_of(peer)
-  return peer:is_silent() and 0 or peer.script_version
-end
-
---- Returns the version to which the leader should upgrade the group in this round, or nil. A
---- follower's last ack may be out of date, because the operator may have stopped that follower
---- since then to roll its script back. So once all servers have reported the new version, the
---- leader waits until every follower has acked one more round of heartbeats.
----@param replication raft.Replication
----@return integer?
-function Versions:due(replication)
-  local lowest, round = self.own, replication.round
-  for _, peer in ipairs(replication.peers) do
-    lowest, round = math.min(lowest, version_of(peer)), math.min(round, peer.acked_round)
-  end
-  if lowest ~= replication.common_version then
-    replication.common_version, replication.common_since = lowest, replication.round
-  elseif round > replication.common_since and self.server.machine.applied >= replication.first
-    and lowest > math.max(self.group, replication.logged_version) then
-    return lowest
-  end
-end
-
---- On the leader, returns a message that names the servers that hold up an upgrade, if there are
---- any.
----@return string?
-function Versions:describe_wait()
-  local replication, highest = self.server.replication, self.own
-  if not replication then
-    return nil
-  end
-  for _, peer in ipairs(replication.peers) do
-    highest = math.max(highest, peer.script_version)
-  end
-  local ids = self.own < highest and { node.id } or {}
-  for _, peer in ipairs(replication.peers) do
-    if version_of(peer) < highest or peer.is_joining then
-      table.insert(ids, peer.id)
-    end
-  end
-  if highest > self.group and ids[1] then
-    table.sort(ids)
-    return ("the group has version %d; version %d waits for %s"):format(self.group, highest,
-      table.concat(ids, " "))
+--- Notes that `upgrade` has failed at an entry. The record lets a corrected script apply it.
+---@param index integer
+---@param from integer the version before the entry
+function Versions:note_failure(index, from)
+  self.group = from
+  if self.history then
+    self.history:note(index, 1, "`upgrade` failed")
   end
 end
 

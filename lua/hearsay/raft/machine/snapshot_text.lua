@@ -9,7 +9,6 @@ local flow = require "hearsay.flow"
 local json = require "hearsay.json"
 local long_json = require "hearsay.internal.long_json"
 local node = require "hearsay"
-local schedule = require "hearsay.raft.machine.schedule"
 local text_parts = require "hearsay.internal.text_parts"
 
 local STEP_BYTES = 512 << 10
@@ -23,6 +22,7 @@ local PAUSE = 0.001 -- seconds between two steps
 ---@field ties? raft.Ties The schedule's tie-breaking rule; omitted means "call".
 ---@field version? integer The version of the group's data; omitted if it is 0.
 ---@field script? string The hash of the script that wrote the snapshot, if the server is durable.
+---@field rules? raft.Rules The rules in force, unless the log names none.
 ---@field is_migrated? true The stored text has an older format. This field is never stored.
 
 local snapshot_text = {}
@@ -30,13 +30,12 @@ local snapshot_text = {}
 --- Wraps an iterator over strings so that it pauses after every STEP_BYTES. The new iterator raises
 --- if `goes_on` returns false after a pause.
 ---@param next_text fun(): string?
----@param goes_on? fun(): boolean returns whether to continue. If it is nil, the iterator never
----  pauses
+---@param goes_on fun(): boolean returns whether to continue
 ---@return fun(): string?
 function snapshot_text.in_steps(next_text, goes_on)
   local bytes = 0
   return function()
-    if goes_on and bytes >= STEP_BYTES then
+    if bytes >= STEP_BYTES then
       bytes = 0
       node.sleep(PAUSE)
       assert(goes_on(), "a snapshot has replaced the state")
@@ -120,27 +119,18 @@ local function open(snapshots, snapshot, is_map)
   return assert(json.decode(first)), next_line, #first < snapshot.size
 end
 
---- Returns the version of the group's data in the log's snapshot, or 0 if it has none.
+--- Returns the header of the log's snapshot, or an empty table if the log has none.
 ---@param log raft.Log
----@return integer
-function snapshot_text.version(log)
-  return log.snapshot.index > 0 and open(log.snapshots, log.snapshot, false).version or 0
-end
-
---- Returns the time at which the first operation in the schedule of the log's snapshot is due.
----@param log raft.Log
----@return integer?
-function snapshot_text.first_due_us(log)
-  local head = log.snapshot.index > 0 and open(log.snapshots, log.snapshot, false) or {}
-  return schedule.new(head.schedule):next_us()
+---@return raft.SnapshotHead|{}
+function snapshot_text.head(log)
+  return log.snapshot.index > 0 and open(log.snapshots, log.snapshot, false) or {}
 end
 
 --- Replaces the script's state with the contents of a snapshot.
 ---@param snapshots raft.Snapshots
 ---@param snapshot raft.Snapshot
 ---@param state raft.State
----@param goes_on? fun(): boolean is called after each pause, and returns whether to continue. If it
----  is nil, the snapshot is read without pauses
+---@param goes_on fun(): boolean is called after each pause, and returns whether to continue
 ---@return raft.SnapshotHead? head the header; nil if `goes_on` stopped the load
 function snapshot_text.read(snapshots, snapshot, state, goes_on)
   local head, next_line, has_parts = open(snapshots, snapshot, state.is_map)
@@ -149,7 +139,7 @@ function snapshot_text.read(snapshots, snapshot, state, goes_on)
   for line in next_line do
     state:add(line)
     bytes = bytes + #line
-    if goes_on and bytes >= STEP_BYTES then
+    if bytes >= STEP_BYTES then
       bytes = 0
       node.sleep(PAUSE)
       if not goes_on() then

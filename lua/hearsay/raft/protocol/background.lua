@@ -28,9 +28,10 @@ end
 --- Whether the node has no task or timer besides the caller, the server's permanent ones and its
 --- RPCs. Any other task that Raft runs on a follower is wrongly counted as the script's work. That
 --- only causes a short delay, because such tasks end soon.
+---@param leads? boolean whether the server also has the timer of a leader's rounds
 ---@return boolean
-function background.is_idle()
-  return host.pending() <= 1 + PERMANENT + rpcs
+function background.is_idle(leads)
+  return host.pending() <= 1 + PERMANENT + rpcs + (leads and 1 or 0)
 end
 
 return background

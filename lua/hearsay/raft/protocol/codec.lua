@@ -1,17 +1,19 @@
 -- Encodes and decodes the arrays that Raft sends and stores. No other module knows their layout.
 --
---     entry     [term, command, time_us, ties, version]
+--     entry     [term, command, time_us, ties, version, rules]
 --     command   [origin, number, floor, operation, session]
 --     request   [number, expires_ms, operation]
 --     read      [session, number]
 --
 -- A leader also writes entries whose command is false: to begin its term, to advance the group's
--- time, or to change a setting. Only these entries have the last two elements:
+-- time, or to change a setting. Only these entries have the last three elements:
 --
 -- - `ties` selects how hearsay.raft.machine.schedule orders operations that are due at the same
 --   time: by "name" or by "call". "keep" leaves the rule unchanged. Any other value, or none, means
 --   "call".
 -- - `version`, if present, is the group's new data version: see hearsay.raft.guards.versions.
+-- - `rules`, if present, puts an `apply` in force: see hearsay.raft.guards.deployment. `version` is
+--   then false unless it rises. Release 0.19.0 refuses that, and so cannot overlook the rules.
 --
 -- A stored entry may lack its time, and a stored command its session, which then counts as 0. See
 -- hearsay.raft.protocol.log_migration.
@@ -54,15 +56,22 @@ end
 ---@param time_us integer
 ---@param ties? raft.Ties
 ---@param version? integer
+---@param rules? raft.Rules
 ---@return raft.Entry
-function codec.empty_entry(term, time_us, ties, version)
-  return { term, false, time_us, ties or "keep", version }
+function codec.empty_entry(term, time_us, ties, version, rules)
+  return { term, false, time_us, ties or "keep", version or rules and false, rules }
 end
 
 ---@param entry raft.Entry
 ---@return integer?
 function codec.version(entry)
-  return entry[5]
+  return entry[5] or nil
+end
+
+---@param entry raft.Entry
+---@return raft.Rules?
+function codec.rules(entry)
+  return entry[6]
 end
 
 ---@param entry raft.Entry
@@ -116,15 +125,22 @@ end
 
 ---@param value any
 ---@return boolean
+local function is_rules(value)
+  return type(value) == "table" and type(value.fingerprint) == "string"
+    and type(value.script) == "string"
+end
+
+---@param value any
+---@return boolean
 function codec.is_entry(value)
   if not (json.is_array(value) and is_natural(value[1])) then
     return false
   end
-  local command, time_us, version = value[2], value[3], value[5]
-  if command ~= false and not is_command(command) then
+  local command, time_us, version, rules = value[2], value[3], value[5], value[6]
+  if command ~= false and not is_command(command) or rules ~= nil and not is_rules(rules) then
     return false
   end
-  return (time_us == nil or is_natural(time_us)) and (version == nil or is_natural(version))
+  return (time_us == nil or is_natural(time_us)) and (not version or is_natural(version))
 end
 
 --- Encodes a request that a follower forwards to the leader.

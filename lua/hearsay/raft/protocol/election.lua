@@ -23,11 +23,14 @@ local election = {}
 
 --- Starts the election timer, and answers candidates.
 -- @tparam table server see hearsay.raft.server
-function election.start(server)
+-- @tparam table guards see hearsay.raft.guards
+function election.start(server, guards)
   local self = setmetatable({
     server = server,
+    guards = guards,
     heard_at = -math.huge, -- when a leader was heard
     handed_term = false, -- the term that it has last begun for a handover
+    led_term = false, -- the last term in which it has led, since its start
     deadline = 0, -- when this server stands for election
   }, Election)
   messages.on("raft_vote", function(id, body) return self:on_vote(id, body) end)
@@ -84,7 +87,7 @@ function Election:stand()
   local server = self.server
   server.rejoin:wait()
   local term = server.term + 1
-  if self:may_stand() and self:wins(term, true) then
+  if self:may_stand() and self.guards:can_be_applied() and self:wins(term, true) then
     self:begin_term(term)
   end
 end
@@ -107,6 +110,7 @@ function Election:begin_term(term)
   server:follow(nil)
   server:set_term(term, server.id)
   if server.status:try_sync() and self:wins(term, false) and server.term == term then
+    self.led_term = term
     server:lead()
   end
 end

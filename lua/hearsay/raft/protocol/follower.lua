@@ -9,6 +9,8 @@
 --
 -- An outvoted server (see hearsay.raft.guards) also asks for the leader's snapshot. That
 -- snapshot must cover its commit index, since an older one could replace entries that it has acked.
+-- A server that waits for a deployment asks for the snapshot that the leader offers. That one is
+-- newer than its own, so the log keeps the entries after it.
 -- @module hearsay.raft.protocol.follower
 
 local codec = require "hearsay.raft.protocol.codec"
@@ -170,10 +172,13 @@ function Follower:accept_leader(id, body)
     self.term, self.match, self.draft, self.early = body.term, nil, nil, {}
     self.leader_commit, self.snapshot_from = 0, nil
   end
-  if not self.snapshot_from and self.guards:wants_state_of(id, self.leader_commit) then
-    self.snapshot_from, self.match, self.draft = math.max(1, server.commit), nil, nil
+  local from = not self.snapshot_from
+    and self.guards:wanted_snapshot(id, self.leader_commit, body.offer)
+  if from then
+    self.snapshot_from, self.match, self.draft = from, nil, nil
   end
   if body.stamp then
+    self.guards:note_leader(body.waits)
     server.requests:set_leader_clock(body.term, body.stamp, body.echo)
     server.timing:set_quorum_rtt((body.round_ms or 0) / 1000)
     server.rejoin:check(id, body.stored or 0)
@@ -201,12 +206,9 @@ end
 -- Returns the ack of an append, once all that it confirms is on disk.
 function Follower:ack(body)
   local server = self.server
-  local script_version, wants_vote = self.guards:ack_fields()
-  local reply = { type = "raft_appended", version = VERSION, script_version = script_version,
+  local reply = { type = "raft_appended", version = VERSION,
     is_joining = not server.log.vote_barrier or nil }
-  if wants_vote then
-    reply.wants_vote = true
-  end
+  self.guards:add_to_ack(reply)
   if self.snapshot_from and not self:has_usable_part(body) then
     reply.needs_snapshot, reply.snapshot_from = true, self.snapshot_from
   elseif body.part and not self:agrees(body) then
@@ -231,7 +233,7 @@ function Follower:on_append(id, body)
   if body.term < server.term then
     return { type = "raft_appended", term = server.term } -- a newer term ended its leadership
   end
-  if not self.guards:may_follow(body.part ~= nil) or body.term == self.ignored_term then
+  if body.term == self.ignored_term then
     return
   end
   self:accept_leader(id, body)

@@ -1,7 +1,7 @@
 -- Leadership transfer (dissertation, section 3.10). A leader hands over to a follower when it is
--- about to stop, when its state is outvoted (hearsay.raft.guards.verdict), or when it cannot write
--- its log. A log that cannot be written cannot be compacted either, so it would fill the leader's
--- memory.
+-- about to stop, when its state is outvoted (hearsay.raft.guards.verdict), when it waits for a
+-- deployment (hearsay.raft.guards.deployment), or when it cannot write its log. A log that cannot
+-- be written cannot be compacted either, so it would fill the leader's memory.
 --
 -- The leader holds back new requests, and waits until a follower has its whole log. Then it sends
 -- raft_take_over, and the follower starts an election at once, without pre-votes. This is an
@@ -16,6 +16,7 @@ local background = require "hearsay.raft.protocol.background"
 local cluster = require "hearsay.internal.cluster"
 local dispatch = require "hearsay.dispatch"
 local host = require "hearsay.host"
+local json = require "hearsay.json"
 local messages = require "hearsay.raft.protocol.messages"
 local node = require "hearsay"
 local own = require "hearsay.internal.own"
@@ -45,15 +46,15 @@ local function await(replication, seconds, find)
   end
 end
 
--- Returns a follower that could take over: it supports handovers, has not been asked yet, is
--- responsive, and has acknowledged at least this log index and this round of heartbeats.
+-- Returns a follower that could take over: it has not been asked yet, is responsive, suits the
+-- guards, and has acknowledged at least this log index and this round of heartbeats.
 ---@param replication raft.Replication
 ---@param index integer
 ---@param round integer
 ---@return raft.Peer?
 local function successor(replication, index, round)
   for _, peer in ipairs(replication.peers) do
-    if not peer.was_tried and not peer:is_silent()
+    if not peer.was_tried and not peer:is_silent() and replication.guards:may_succeed(peer)
       and peer.match >= index and peer.acked_round >= round then
       return peer
     end
@@ -88,10 +89,11 @@ end
 
 -- Whether this server has applied its log up to an index, or cannot expect to.
 ---@param server raft.Server
+---@param guards raft.Guards
 ---@param index integer
 ---@return boolean
-local function has_applied(server, index)
-  return not (server.leader and server.machine:is_usable())
+local function has_applied(server, guards, index)
+  return not (server.leader and server.machine:is_usable()) or guards:is_waiting()
     or server.machine.applied >= math.min(index, server.log:last())
 end
 
@@ -100,7 +102,25 @@ end
 ---@return boolean
 local function is_dispensable(server)
   local is_relieved = not cluster.peers[1] or server.leader ~= nil and not server.replication
-  return is_relieved and background.is_idle()
+  return is_relieved and background.is_idle(server.replication ~= nil)
+end
+
+-- Drops the entries that this server has appended as the leader of the current term, and could not
+-- commit before it lost its majority. The next script could not apply them. That is as safe as a
+-- crash before their sync: only this server has counted its copy, and its term is over.
+---@param server raft.Server
+local function drop_own_tail(server)
+  local log, last = server.log, server.log:last()
+  if server.replication or server.election.led_term ~= server.term then
+    return
+  end
+  while last > server.commit and log:term_at(last) == server.term do
+    last = last - 1
+  end
+  if last < log:last() then
+    pcall(log.record, log, "entries", last + 1, json.array())
+    server.status:try_sync()
+  end
 end
 
 -- Prepares for a shutdown, and tries to hand over if this server leads. A durable server then takes
@@ -128,7 +148,9 @@ local function leave(server, guards)
       try(replication, likely)
     else
       node.sleep(POLL)
-      local is_due = not has_saved and has_applied(server, last) and not server.machine.reader
+      drop_own_tail(server)
+      local is_due = not has_saved and has_applied(server, guards, last)
+        and not server.machine.reader
       guards:try_checkpoint(is_due)
       has_saved = has_saved or is_due
     end
@@ -160,11 +182,12 @@ local function should_give_up(replication)
   if replication.server.log.failure then
     return can_be_replaced(replication)
   end
-  return replication.guards:is_outvoted()
+  return replication.guards:is_outvoted() or replication.guards:has_better_leader()
 end
 
 -- Keeps trying to transfer the leadership while this leader should give it up. After asking each
--- eligible follower once, it waits RETRY election timeouts before it asks them again.
+-- eligible follower once, it waits RETRY election timeouts before it asks them again. While no
+-- client is served, it waits for only one.
 ---@param replication raft.Replication
 local function give_up_lead(replication)
   host.will_retry()
@@ -178,7 +201,7 @@ local function give_up_lead(replication)
   while replication:is_current() and should_give_up(replication) do
     local likely = successor(replication, server.commit, 1)
     if not likely then
-      node.sleep(RETRY * server.timing.election_timeout)
+      node.sleep((replication.guards:is_waiting() and 1 or RETRY) * server.timing.election_timeout)
       for _, peer in ipairs(replication.peers) do
         peer.was_tried = false
       end
@@ -190,9 +213,8 @@ local function give_up_lead(replication)
   end
 end
 
---- Starts a handover in the background, unless one was started already or the followers could not
---- elect a leader. Call this after each round in which the leader failed to sync its log, or was
---- outvoted.
+--- Starts a handover in the background if this leader is unfit to lead, unless one was started
+--- already or the followers could not elect a leader. Call this after each round.
 ---@param replication raft.Replication
 function handover.give_up(replication)
   if not replication.is_giving_up and should_give_up(replication) then
@@ -217,12 +239,11 @@ end
 ---@param server raft.Server
 ---@param guards raft.Guards
 function handover.start(server, guards)
-  local is_stopping = false
   messages.on("raft_take_over", function(id, body)
     local is_from_leader = body.term == server.term and id == server.leader
     local is_healthy = server.machine:is_usable() and not server.log.failure
       and not guards:is_outvoted()
-    local is_willing = is_from_leader and is_healthy and not is_stopping
+    local is_willing = is_from_leader and is_healthy and not guards:is_stopping()
       and server.election:may_stand()
     if is_willing then
       server.election:take_over()
@@ -233,7 +254,7 @@ function handover.start(server, guards)
     return
   end
   function dispatch.handlers.live_stop(msg) -- the host lets no client send this type
-    is_stopping = true
+    guards:note_stop()
     -- Wait in a timer and not in the handler, because a waiting handler would delay the exit of the
     -- process.
     node.after(0, function()

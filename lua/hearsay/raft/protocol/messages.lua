@@ -31,21 +31,28 @@ local fields = {
   --   round_ms  see hearsay.raft.protocol.timing
   --   stored    the last entry that the follower has confirmed
   --   time_us   the group's time: see hearsay.raft.protocol.clock
+  --   waits     the leader serves no clients: see hearsay.raft.guards.deployment
+  --   offer     a waiting follower may ask for a snapshot that reaches this index
   raft_append = {
     term = "natural", prev_index = "natural", prev_term = "natural", entries = "array",
     commit = "natural", reads = "array?", part = "object?", stamp = "number?",
     echo = "number?", round_ms = "natural?", stored = "natural?", time_us = "natural?",
-    prev_time_us = "natural?",
+    prev_time_us = "natural?", waits = "boolean?", offer = "natural?",
   },
   -- Requests of clients, on their way to the leader of `term`. A change is [number, expires_ms,
   -- operation], and a read has no operation. The sender waits for it until `expires_ms` on the
-  -- leader's clock, and for no request with a number below `floor`.
-  raft_forward = { term = "natural", session = "natural", floor = "natural", requests = "array" },
+  -- leader's clock, and for no request with a number below `floor`. `fingerprint` is that of its
+  -- script.
+  raft_forward = {
+    term = "natural", session = "natural", floor = "natural", requests = "array",
+    fingerprint = "string?",
+  },
   -- The leader of `term` will never append these requests.
   raft_refused = { term = "natural", session = "natural", numbers = "array" },
   -- The leader of `term` asks a follower to stand for election: see hearsay.raft.protocol.handover.
   raft_take_over = { term = "natural" },
-  -- The question of a server with an empty disk: see hearsay.raft.protocol.rejoin.
+  -- The question of a server with an empty disk: see hearsay.raft.protocol.rejoin. A server that
+  -- cannot apply its log asks it too.
   raft_survey = {},
   -- Begins a comparison of states, or has the sender's hash: see hearsay.raft.guards.comparison.
   raft_compare = {

@@ -50,8 +50,13 @@ local text_parts = require "hearsay.internal.text_parts"
 ---  majority: see hearsay.raft.protocol.rejoin.
 ---@field joining_at number The timestamp at which the last ack with `is_joining` arrived. Acks of
 ---  older appends may describe the follower's old disk.
----@field script_version integer The version of the follower's script, from its newest ack.
----@field wants_vote? boolean The follower's newest ack asks for a vote on the servers' states.
+---@field fingerprint? string That of the follower's script. This and the next four fields are from
+---  its newest ack.
+---@field lacks? raft.Lack What it waits for in a deployment.
+---@field applied? integer How far its state goes, if it waits.
+---@field is_stopping? boolean
+---@field wants_vote? boolean It asks for a vote on the servers' states.
+---@field offer? integer The index of the snapshot that the leader offers it.
 ---@field was_tried? boolean The leader has already tried to hand over to this follower.
 local Peer = {}
 Peer.__index = Peer
@@ -66,7 +71,7 @@ function peer.new(replication, id)
     id = id, replication = replication, server = replication.server, flow = flow.new(),
     rewound_at = -math.huge, sent_at = -math.huge, active_at = node.now(),
     voter_active_at = node.now(), stored = 0, match = 0, acked_round = 0, is_joining = false,
-    joining_at = -math.huge, script_version = 0,
+    joining_at = -math.huge,
   }, Peer)
   self.flow:rewind(self.server.log:last())
   return self
@@ -157,7 +162,8 @@ local function exchange(self, body, round)
   local match = self.match
   self.echo = math.max(self.echo or body.stamp, body.stamp)
   if self.echo == body.stamp then
-    self.script_version, self.wants_vote = reply.script_version or 0, reply.wants_vote
+    self.fingerprint, self.lacks, self.applied = reply.fingerprint, reply.lacks, reply.applied
+    self.is_stopping, self.wants_vote = reply.is_stopping, reply.wants_vote
   end
   if reply.is_joining then
     note_new_disk(self)
@@ -202,6 +208,7 @@ local function send(self, room)
     body.prev_time_us = log.journal and log:time_at(from)
     body.entries = log:slice(from + 1, last)
   end
+  body.offer, body.waits = self.offer, self.replication.guards:is_waiting() or nil
   if server.machine.schedule:next_us() then
     body.time_us = log.clock:now_us()
   end

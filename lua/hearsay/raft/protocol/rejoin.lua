@@ -116,7 +116,8 @@ function rejoin.start(server, guards)
     local log = server.log
     local reply = { type = "raft_surveyed", term = server.term, is_whole = is_whole(self),
       last = { term = log:term_at(log:last()), index = log:last() },
-      script_version = server.options.version, service = server.options.name }
+      script_version = server.options.version, service = server.options.name,
+      ability = guards:ability() }
     if not server.status:try_sync() then
       return nil, errors.new("crash", tostring(log.failure))
     end
@@ -193,8 +194,7 @@ end
 ---  This server is among them, unless its log is a copy.
 ---@field best? string The peer with the most up-to-date log, among those that are not incomplete.
 
--- Asks every peer for its term and last entry, and summarizes the replies. It also records the
--- lowest script version, which a new group starts with (see hearsay.raft.guards.versions).
+-- Asks every peer for its term and last entry, and summarizes the replies.
 ---@param self raft.Rejoin
 ---@return raft.Survey
 local function survey(self)
@@ -206,7 +206,7 @@ local function survey(self)
   self.guards:check_services(replies)
   for _, id in ipairs(cluster.peers) do
     local reply = replies[id]
-    self.guards:note_peer_version(reply.script_version or 0)
+    self.guards:note_peer(reply)
     found.term = math.max(found.term, reply.term)
     if is_before(found.last, reply.last) then
       found.last = reply.last

@@ -48,9 +48,7 @@ local MIN_TICK = 0.001 -- seconds between two such entries, if `window` is short
 ---@field ties? raft.Ties The schedule's rule, if an entry of this term has set one.
 ---@field held? table[] The arguments of `take` during a handover.
 ---@field is_giving_up? boolean A task looks for a successor, since this server is unfit to lead.
----@field logged_version integer The last version that an entry of this term has set.
----@field common_version integer All servers' scripts have at least this version,
----@field common_since integer since this round.
+---@field switched integer The last entry of this term that names rules, or 0.
 local Replication = {}
 Replication.__index = Replication
 
@@ -67,7 +65,7 @@ function replication.new(server, guards)
     match = 0,
     round = 0,
     released = server.log:last(),
-    logged_version = 0, common_version = 0, common_since = 0,
+    switched = 0,
     peers = {},
     intake = intake.new(server),
     next_round = math.huge, -- when
@@ -80,24 +78,25 @@ function replication.new(server, guards)
 end
 
 -- Appends an entry without a command.
-function Replication:append_own(ties, version)
-  local entry = codec.empty_entry(self.server.term, self.server.log.clock:now_us(), ties, version)
-  self.server.log:append(entry, #json.encode(entry) + 1)
-  self.ties, self.logged_version = ties or self.ties, version or self.logged_version
+function Replication:append_own(ties, version, rules)
+  local log = self.server.log
+  local entry = codec.empty_entry(self.server.term, log.clock:now_us(), ties, version, rules)
+  log:append(entry, #json.encode(entry) + 1)
+  self.ties, self.switched = ties or self.ties, rules and log:last() or self.switched
 end
 
 -- Returns "name" if the schedule still has another rule, so that an entry must switch it.
 function Replication:new_ties()
   local machine = self.server.machine
-  if machine.applied >= self.first and (self.ties or machine.schedule.ties) ~= "name" then
+  if machine.applied >= self.first and (self.ties or machine.schedule.ties) ~= "name"
+    and not self.guards:is_waiting() then
     return "name"
   end
 end
 
 --- Begins with an entry of its own term, because only that commits older entries (section 8).
 function Replication:start()
-  local version = self.guards:first_version()
-  self:append_own(nil, self.first == 1 and version > 0 and version or nil)
+  self:append_own(nil, self.guards:first_settings(self.first == 1))
   self:plan(0)
 end
 
@@ -123,11 +122,13 @@ function Replication:plan(seconds)
 end
 
 -- The seconds until the schedule needs an entry that lets time pass; nil if it needs none. An entry
--- that is under way may serve, or change the schedule.
+-- that is under way may serve, or change the schedule. A leader that waits or is about to stop lets
+-- no time pass, since the next script could not apply what becomes due.
 function Replication:until_tick()
   local machine, log = self.server.machine, self.server.log
   local due_us = machine.schedule:next_us()
-  if due_us and machine.applied == log:last() and machine:is_usable() then
+  if due_us and machine.applied == log:last() and machine:is_usable()
+    and not (self.guards:is_waiting() or self.guards:is_stopping()) then
     due_us = math.min(due_us, machine.time_us + MAX_SILENCE_US)
     return math.max(0, due_us - log.clock:now_us()) / 1e6
   end
@@ -158,10 +159,11 @@ function Replication:run_round()
   end
   server.election:reset_timer()
   local ties = self:new_ties()
-  local version = server.options.version and self.guards:due_version(self)
-  if not self.held and (ties or version or self:until_tick() == 0) then
-    self:append_own(ties, version)
+  local version, rules = self.guards:due_settings(self)
+  if not self.held and (ties or rules or self:until_tick() == 0) then
+    self:append_own(ties, version, rules)
   end
+  self.guards:make_offers(self)
   local last = server.log:last()
   node.always(last >= self.released, "raft: a leader only appends to its log", self.released, last)
   self.round, self.released = self.round + 1, last
@@ -177,9 +179,7 @@ function Replication:run_round()
     end
     self.match = math.max(self.match, last)
     self:count()
-    if self.guards:is_outvoted() then
-      handover.give_up(self)
-    end
+    handover.give_up(self)
   end
 end
 
@@ -200,6 +200,8 @@ function Replication:take(origin, sender, request)
   if self.held then
     table.insert(self.held, { origin, sender, request })
     return true
+  elseif request.operation ~= nil and self.guards:is_waiting() then
+    return true -- undecided: its origin sends it again, to this leader or to the next
   end
   local is_taken
   if request.operation == nil then

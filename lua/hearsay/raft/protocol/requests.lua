@@ -79,8 +79,12 @@ function Requests:take(id, body)
     return
   end
   replication:mark_active(id)
+  local is_foreign = not self.guards:is_in_force(body.fingerprint)
   for _, encoded in ipairs(body.requests) do
     local request = codec.decode_request(encoded)
+    if is_foreign then
+      request.deadline = -math.huge -- so the leader refuses it, and remembers that it has
+    end
     if not replication:take(id, body, request) then
       refused = refused or {}
       table.insert(refused, request.number)
@@ -195,6 +199,7 @@ function Requests:ask(operation, bytes)
   if operation ~= nil then
     host.note_change() -- Raft's state cannot go back
   end
+  self.guards:await_switch()
   local server, began = self.server, node.now()
   local trouble = self.guards:why_refuse(began + server.timing.request_timeout / 2)
   if trouble then
@@ -299,7 +304,8 @@ function Requests:gather(item, bytes)
       end
       if batch.term == server.term then
         node.send(leader, { type = own.types.raft_forward, term = batch.term,
-          session = self.session, floor = self.floor, requests = batch.list })
+          session = self.session, floor = self.floor, requests = batch.list,
+          fingerprint = server.options.rules.fingerprint })
       end
     end)
     self.gathered = batch

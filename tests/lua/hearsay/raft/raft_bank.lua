@@ -4,17 +4,12 @@ local shell = dofile("tests/helpers/shell.lua")
 local testing = require "hearsay.testing"
 
 local SOURCE = shell.read("tests/lua/fixtures/raft_bank.lua")
-local DRAIN = 2 -- seconds
 
 local Bank = {}
 Bank.__index = Bank
 
 local function write_script(sh, edit)
   return sh:write("bank.lua", (SOURCE:gsub("EDIT = {}", "EDIT = { " .. edit .. " }")))
-end
-
-local function listed(ids)
-  return type(ids) == "string" and { ids } or ids
 end
 
 -- Starts killed nodes with some fields of EDIT, besides those that the whole cluster began with.
@@ -25,23 +20,8 @@ function Bank:start(ids, edit, seconds)
   self.nodes:run(seconds or 3)
 end
 
--- Ends nodes as SIGTERM does: each is killed when it replies, or when its drain ends.
 function Bank:stop(ids)
-  local stopped, running, deadline = {}, {}, self.nodes:now() + DRAIN
-  for _, id in ipairs(listed(ids)) do
-    running[id] = true
-    self.nodes.cluster:client():request(id, { type = "live_stop" }, 2 * DRAIN,
-      function() stopped[id] = true end)
-  end
-  while next(running) do
-    self.nodes:run(0.005)
-    for _, id in ipairs(listed(ids)) do
-      if running[id] and (stopped[id] or self.nodes:now() >= deadline) then
-        running[id] = nil
-        self.nodes:kill(id)
-      end
-    end
-  end
+  self.nodes:stop(ids)
 end
 
 -- Deploys an edit to one node after the other. Returns the balances after each step.

@@ -6,6 +6,7 @@ local new_bank = dofile("tests/lua/hearsay/raft/raft_bank.lua")
 
 local RIGHT, HARMLESS, FEE = "300 300 300", "note = 1", "fee = 1"
 local ALWAYS_RIGHT = ("%s, %s, %s"):format(RIGHT, RIGHT, RIGHT)
+local SWITCHED = "- 300 300, - - 300, " .. RIGHT
 local CANARY, OUTVOTED = "fee = 1, above = 500", "another state than the majority after"
 
 -- A cluster whose writes have paused.
@@ -65,33 +66,29 @@ describe("a harmless edit of a Raft script stops no node", function()
     end)
   end
 
-  for _, ids in ipairs({ { "n0" }, { "n0", "n1", "n2" } }) do
-    it(("if it adds a default, and %d nodes go back and forth"):format(#ids), function()
-      local bank, balance = quiet(), 300
-      for _, edit in ipairs({ 'loads = "limit"', "", 'loads = "limit"', "" }) do
-        for _, id in ipairs(ids) do
-          bank:roll(edit, { id })
-          balance = balance + 1
-          assert.equal(balance, bank:deposit(1, id))
-          bank.nodes:run(5)
-          -- The last node with the other script may stop serving until its turn.
-          assert.matches(("^%d %d "):format(balance, balance), bank:balances())
-        end
-        assert.equal((RIGHT:gsub("300", balance)), bank:balances())
-      end
-    end)
-  end
-
   it("if it runs alone with a cache", function()
     local bank = quiet({ nodes = 1, edit = 'saves = "cache"' })
     bank.nodes:kill("n0")
     bank:start("n0", HARMLESS)
     assert.equal("300", bank:balances())
   end)
+end)
 
-  it("if `save` and `load` become a map", function()
+describe("a change of `save` or `load`", function()
+  it("may add a default, and go back and forth", function()
+    local bank, balance = quiet(), 300
+    for _, edit in ipairs({ 'loads = "limit"', "", 'loads = "limit"', "" }) do
+      bank:roll(edit)
+      balance = balance + 1
+      assert.equal(balance, bank:deposit(1))
+      bank.nodes:run(5)
+      assert.equal((RIGHT:gsub("300", balance)), bank:balances())
+    end
+  end)
+
+  it("may replace both by a map", function()
     local bank = quiet({ edit = 'saves = "balance"' })
-    assert.equal(ALWAYS_RIGHT, bank:roll('saves = "map"'))
+    assert.equal(SWITCHED, bank:roll('saves = "map"'))
     assert.equal(0, bank:count("states differ"))
   end)
 end)
@@ -113,20 +110,20 @@ describe("a new version of a Raft script", function()
     bank:deposit(100)
     assert.equal("- - -", bank:roll("version = 1, slips = true", { "n2" }))
     bank:stop(bank.ids)
-    bank:start(bank.ids, "version = 1")
+    bank:start(bank.ids, "version = 1, " .. FEE) -- the correction may change `apply` too
     assert.equal("400 400 400", bank:balances())
   end)
 
   it("may change the data in `load`", function()
     local bank = quiet()
-    assert.equal(ALWAYS_RIGHT, bank:roll('version = 1, loads = "default"'))
+    assert.equal(SWITCHED, bank:roll('version = 1, loads = "default"'))
     assert.equal(0, bank:count(OUTVOTED))
   end)
 end)
 
 describe("a changed `apply` keeps the acknowledged balance", function()
   it("node by node", function()
-    assert.equal(ALWAYS_RIGHT, new_bank(sh):roll(FEE))
+    assert.equal(SWITCHED, new_bank(sh):roll(FEE))
   end)
 
   it("if all nodes stop while clients write", function()
@@ -190,28 +187,26 @@ describe("a changed `apply` keeps the acknowledged balance", function()
 end)
 
 describe("a canary whose `apply` differs for later entries", function()
-  -- The first wrong entry gets the canary repaired, and the second keeps it from serving.
   local function benched()
     local bank = quiet()
     bank:roll(CANARY, { "n0" })
     bank:deposit(1000)
-    bank.nodes:run(3)
-    assert.equal("1300 1300 1300", bank:balances())
     bank:deposit(1000)
-    bank.nodes:run(3)
     assert.equal("- 2300 2300", bank:balances())
     return bank
   end
 
-  it("says so, and is repaired after a rollback", function()
+  it("says what it waits for, and serves after a rollback", function()
     local bank = benched()
-    assert.matches("its script computes another state.*Give it their script",
+    assert.matches("waits until all running nodes have its script.*that of bank.lua",
       select(2, bank.nodes:ask("n0", { type = "read" })).text)
     assert.equal("2300 2300 2300", bank:roll("", { "n0" }))
   end)
 
-  it("is repaired if the deployment goes on", function()
-    assert.equal("2300 2300 2300, 2300 2300 2300", benched():roll(CANARY, { "n1", "n2" }))
+  it("serves once the deployment has reached all nodes", function()
+    local bank = benched()
+    assert.equal("- - 2300, 2300 2300 2300", bank:roll(CANARY, { "n1", "n2" }))
+    assert.same({ 3299, 0 }, { bank:deposit(1000), bank:count(OUTVOTED) })
   end)
 
   it("does not keep the others from electing a leader", function()
@@ -243,11 +238,9 @@ describe("invariant 14: a script whose `load` changes the data", function()
       bank:stop(bank.ids)
       bank:start(bank.ids)
       assert.equal(3, bank:count(('in the field "%s". raft.rescue has a copy'):format(field)))
-      bank:deposit(100)
-      bank.nodes:run(5)
       bank:stop(bank.ids)
       bank:start(bank.ids, "loads = false")
-      assert.equal("400 400 400", bank:balances())
+      assert.equal(RIGHT, bank:balances())
     end)
 
     it("leaves the data intact if all nodes run it: " .. loads, function()

@@ -30,16 +30,12 @@ local SCRIPT = [[
 
 local function begin(seed, is_strict)
   local operator = start(sh:write("list.lua", SCRIPT:format(1, false)), seed, is_strict)
-  operator.scripts = {}
   operator:load(1)
   return operator
 end
 
-local function restart(operator, id, script)
-  operator.scripts[id] = script or operator.scripts[id] or SCRIPT:format(1, false)
-  operator.nodes:kill(id)
-  sh:write("list.lua", operator.scripts[id])
-  operator.nodes:start(id)
+local function restart(operator, id)
+  operator.nodes:restart(id)
 end
 
 local FAULTS = {
@@ -71,8 +67,10 @@ for seed = 1, tonumber(os.getenv("SEEDS")) or 6 do
       local is_broken = seed % 3 == 0
       local operator = begin(seed, not is_broken) -- the two upgrades have different results
       for _, fails in ipairs({ is_broken, false }) do
+        local script = sh:write(("list_%s.lua"):format(fails), SCRIPT:format(3, fails))
         for _, id in ipairs(operator.ids) do
-          restart(operator, id, SCRIPT:format(3, fails))
+          operator.nodes:stop(id)
+          operator.nodes:start(id, { script = script })
           operator:load(operator.random:unit())
         end
         for _ = 1, 3 do

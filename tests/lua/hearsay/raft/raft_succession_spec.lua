@@ -6,7 +6,7 @@ local sh = dofile("tests/helpers/shell.lua").open(teardown)
 local new_bank = dofile("tests/lua/hearsay/raft/raft_bank.lua")
 local testing = require "hearsay.testing"
 
-local RIGHT, NONE, FEE, WAITS = "300 300 300", "- - -", "fee = 1", "until a peer sends it the state"
+local RIGHT, NONE, FEE, WAITS = "300 300 300", "- - -", "fee = 1", "waits until all running"
 
 local function crashed(setup)
   local bank = new_bank(sh, setup)
@@ -19,20 +19,22 @@ local function refusal(bank)
 end
 
 describe("invariant 18: after all Raft nodes have crashed", function()
-  it("a changed script refuses to serve, also after a stop, and names both remedies", function()
+  it("a changed script refuses to serve, also after a stop, and names the earlier one", function()
     local bank = crashed()
     for _ = 1, 2 do
       bank:start(bank.ids, FEE)
       assert.equal(NONE, bank:balances())
-      assert.matches("Run the earlier script.*raise `version` above 0", refusal(bank))
+      assert.matches("Run bank.lua %(script %x+%) on this node", refusal(bank))
       bank:stop(bank.ids)
     end
   end)
 
-  it("a node without peers does not start with it", function()
+  it("a node without peers says so too, and that way out works", function()
     local bank = crashed({ nodes = 1 })
-    pcall(bank.start, bank, "n0", FEE)
-    assert.matches("does not start.*Run the earlier script", refusal(bank))
+    bank:start("n0", FEE)
+    assert.matches("Run bank.lua", refusal(bank))
+    bank:roll("")
+    assert.same({ "300", 399 }, { bank:roll(FEE), bank:deposit(100) })
   end)
 
   it("the earlier script brings the data back, and the deployment then works", function()
@@ -68,31 +70,23 @@ describe("invariant 18: after all Raft nodes have crashed", function()
     assert.equal("400 400 400", bank:balances())
   end)
 
-  it("one node with the earlier script gives the state to all", function()
-    local bank = crashed()
-    bank:start({ "n0", "n1" }, FEE)
-    bank:start("n2")
-    assert.equal(RIGHT, bank:balances())
-  end)
-
-  it("it also does so if the others know of a higher commit index", function()
-    local bank = new_bank(sh)
-    bank.nodes:run(1)
-    local files = {} -- as after the crash of a process, which loses no write
-    for _, id in ipairs(bank.ids) do
-      files[id] = bank.nodes:file(id, "raft.log")
-    end
-    bank.nodes:kill(bank.ids)
-    for _, id in ipairs(bank.ids) do
-      bank.nodes:file(id, "raft.log", files[id])
-    end
-    bank:start({ "n0", "n1" }, FEE)
-    bank:start("n2")
-    assert.equal(RIGHT, bank:balances())
-  end)
+  for place = 1, 3 do
+    it("any node with the earlier script gives the state to all: " .. place, function()
+      local bank = new_bank(sh)
+      local ids = { bank:roles() }
+      bank.nodes:isolate(ids[3]) -- so its log is the shortest
+      bank:deposit(0, ids[1])
+      bank.nodes:kill(bank.ids)
+      bank.nodes:heal()
+      bank:start(bank.ids, FEE)
+      assert.equal(NONE, bank:balances())
+      assert.matches("300", bank:roll("", { ids[place] }))
+      assert.same({ RIGHT, 399 }, { bank:roll(FEE, { ids[place] }), bank:deposit(100) })
+    end)
+  end
 
   for name, edit in pairs({ unchanged = "", ["with a new comment"] = "--[[ a note ]]",
-    ["with a higher version"] = "version = 1" }) do
+    ["with another handler"] = "ticks = 1" }) do
     it("the script serves " .. name, function()
       local bank = crashed()
       bank:start(bank.ids, edit)
@@ -106,7 +100,7 @@ describe("invariant 18: after all Raft nodes have crashed", function()
     bank:deposit(100)
     bank.nodes:kill(bank.ids)
     bank:start(bank.ids)
-    assert.same({ "400 400 400", 0 }, { bank:balances(), bank:count(WAITS) })
+    assert.equal("400 400 400", bank:balances())
   end)
 
   it("a scheduled operation counts as a change", function()
@@ -117,7 +111,10 @@ describe("invariant 18: after all Raft nodes have crashed", function()
         apply = function(op)
           if op == "plan" then group:schedule("due", 5, "add") else total = total + %d end
         end }
-      node.on("plan", function() return group:change("plan") and { type = "plan_ok" } end)
+      node.on("plan", function()
+        local ok, err = group:change("plan")
+        return ok and { type = "plan_ok" }, err
+      end)
       node.on("look", function() return { type = "look_ok", total = total } end)
       node.on_init(function() require("hearsay.internal.cluster").skips_reloads = true end)]]
     local nodes = testing.start(sh:write("plan.lua", source:format(1)), { strict = false })
@@ -125,29 +122,12 @@ describe("invariant 18: after all Raft nodes have crashed", function()
     nodes:eventually(10, function() return nodes:ask("n0", { type = "look" }).total == 1 end)
     nodes:kill("n0")
     sh:write("plan.lua", source:format(2))
-    pcall(nodes.start, nodes, "n0")
-    assert.matches("Run the earlier script", select(2, nodes:ask("n0", { type = "look" })).text)
+    nodes:start("n0")
+    assert.matches("Run plan.lua", select(2, nodes:ask("n0", { type = "plan" })).text)
   end)
 end)
 
 describe("invariant 18: a Raft node that restarts alone with a changed `apply`", function()
-  for seed = 1, 3 do
-    it("never shows what it has replayed, with seed " .. seed, function()
-      local bank = new_bank(sh, { seed = seed })
-      for _, id in ipairs(bank.ids) do
-        bank:deposit(0)
-        bank.nodes:kill(id)
-        bank:start(id, "fee = 1, above = 50", 0)
-        for _ = 1, 20 do
-          assert.equal(300, (bank.nodes:ask(id, { type = "read" }) or { balance = 300 }).balance)
-          bank.nodes:run(0.03)
-        end
-        assert.equal(RIGHT, bank:balances())
-      end
-      assert.equal(0, bank:count("another state than the majority"))
-    end)
-  end
-
   it("drops an entry that the group never committed", function()
     local bank = new_bank(sh)
     local leader = bank:roles()
@@ -157,13 +137,7 @@ describe("invariant 18: a Raft node that restarts alone with a changed `apply`",
     bank.nodes:heal()
     bank.nodes:run(2)
     bank:start(leader, FEE)
-    assert.equal(RIGHT, bank:balances())
-  end)
-
-  it("needs no peer's state after a clean stop", function()
-    local bank = new_bank(sh)
-    bank:roll(FEE)
-    assert.same({ RIGHT, 0 }, { bank:balances(), bank:count(WAITS) })
+    assert.matches(RIGHT .. "$", bank:roll(FEE))
   end)
 end)
 

@@ -28,7 +28,7 @@ end
 -- Raft ---------------------------------------------------------------------------------------
 
 plant("r01 commits an old term by count", RAFT, -- figure 8 of the Raft paper
-  { REPLICATION, "self:append_own(nil, self.first == 1 and version > 0 and version or nil)", "" },
+  { REPLICATION, "self:append_own(nil, self.guards:first_settings(self.first == 1))", "" },
   { REPLICATION, "self.server.log:term_at(index) == self.server.term and index or 0", "index" },
   { REPLICATION, "server.commit >= self.first", "server.commit >= self.first - 1" })
 

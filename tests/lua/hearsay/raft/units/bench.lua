@@ -37,10 +37,8 @@ function bench.start(options, setup)
     options.load = options.load or function(saved) host.list = saved end
   end
   host.server = host:require("hearsay.raft").start(options)
+  host.startup.at_init[1]()
   host:call(host.init)
-  if host.startup.last_on_init then
-    host:call(host.startup.last_on_init)
-  end
   return host, host.server
 end
 
@@ -100,12 +98,6 @@ function bench.disk_of(host)
     all[key] = { stored:entries(key), stored:committed(key) }
   end
   return json.encode(all, true)
-end
-
--- Records a clean stop whose checkpoint has failed, so that the next script replays the entries.
-function methods.note_stop(host)
-  local succession = host.server.machine.guards.succession
-  host:call(function() succession:note_stop() end)
 end
 
 -- Opens Raft's log without a server.

@@ -4,10 +4,9 @@ local bench = dofile("tests/lua/hearsay/raft/units/bench.lua")
 
 local commit = bench.commit
 
-local function start(earlier, script, code)
-  local host, server = bench.start({ durable = true, election = 1e4 }, {
-    stored = earlier and earlier.disk.stored,
-    before = function(own) own.script, own.code = script, code end })
+local function start(earlier)
+  local host, server = bench.start({ durable = true, election = 1e4 },
+    { stored = earlier and earlier.disk.stored })
   return host, server.machine.guards.checkpoints
 end
 
@@ -52,23 +51,11 @@ describe("a Raft server takes a checkpoint", function()
   end)
 
   it("not for changes that an older snapshot of the leader has undone", function()
-    local host, checkpoints = start(commit(start(), 5), "changed")
-    checkpoints.inherited = 0
-    host:append({ term = 2, prev_index = 2, prev_term = 1, entries = { bench.entry(2, 30) } })
-    host:part(2, bench.snapshot_text({ 1, 2 }), 0, nil, 2)
+    local host, checkpoints = start(commit(start(), 5))
+    host:append({ term = 2, prev_index = 5, prev_term = 1, commit = 5 })
+    host:append({ term = 3, prev_index = 2, prev_term = 1, entries = { bench.entry(3, 30) } })
+    host:part(2, bench.snapshot_text({ 1, 2 }), 0, nil, 3)
     assert.same({ 5, 2, false }, { checkpoints.changed, saved(host), checkpoints:is_needed() })
-  end)
-
-  it("for the entries of an earlier run only if the script is the same", function()
-    for script, index in pairs({ first = 2, commented = 2, changed = 0 }) do
-      local earlier = commit(start(), 2)
-      earlier:note_stop()
-      local host = commit(start(earlier, script, script == "changed" and script or nil), 2)
-      host:run(3)
-      assert.equal(index, saved(host))
-      commit(host, 3):run(3)
-      assert.equal(3, saved(host))
-    end
   end)
 
   it("for the entries of a log that does not name its script", function()
@@ -221,11 +208,23 @@ describe("a durable Raft server that is about to stop", function()
     assert.same({ before + 1, 0 }, { host.stamp_file:committed("stamp"), host.disk.unsynced })
   end)
 
+  it("saves although `load` has lost data, since a corrected script needs the state", function()
+    local host, checkpoints = follower(1)
+    host.server.machine.guards.rescue.checked.altered = 0
+    assert.is_false(checkpoints:is_needed())
+    stop(host)
+    assert.same({ 1, true }, outcome(host))
+  end)
+
   it("saves if it is alone, too", function()
     local host = bench.leader({ durable = true }, { count = 1 })
     host:change("a")
     host:run(0.1)
+    local pending = 6
+    function host.calls.pending() return pending end
     stop(host)
+    assert.same({ host.server.log:last(), false }, outcome(host))
+    pending = 5 -- only the timer of its rounds is left
     assert.same({ host.server.log:last(), true }, outcome(host))
   end)
 

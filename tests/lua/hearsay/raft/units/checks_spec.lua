@@ -367,7 +367,7 @@ describe("Raft's checks of its invariants", function()
   end)
 
   reports("the commit index never goes back", function(_, server)
-    server:restore(server.log.snapshot)
+    server:restore({ index = 0, term = 9, time_us = 0, offset = 0, size = 0 })
   end)
 
   it("state each applied entry, and the terms that a new leader has skipped", function()

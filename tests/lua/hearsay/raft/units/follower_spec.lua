@@ -17,7 +17,8 @@ describe("a Raft follower", function()
     assert.is_nil(call.result)
     host:append({ term = 2 })
     host:run(0.01)
-    assert.same({ type = "raft_appended", version = 3, term = 2, match = 1 }, call.result)
+    assert.same({ type = "raft_appended", version = 3, term = 2, match = 1, fingerprint = "a" },
+      call.result)
     assert.same({ is_done = true }, select(2, host:append({ term = 2, msg_id = false })))
   end)
 
@@ -25,7 +26,7 @@ describe("a Raft follower", function()
     local host, server = bench.start()
     host:append({ term = 2, entries = entries(1, 1, 2) })
     assert.same({ type = "raft_appended", term = 2 }, (host:append(after(2, 1, entries(1, 3, 3)))))
-    assert.same({ type = "raft_appended", version = 3, term = 3, conflict = 1 },
+    assert.same({ type = "raft_appended", version = 3, term = 3, conflict = 1, fingerprint = "a" },
       (host:append({ term = 3, prev_index = 2, prev_term = 2, entries = entries(3, 3, 3) })))
     assert.equal(2, server.log:last())
   end)
@@ -148,7 +149,7 @@ end)
 describe("a Raft follower's ack", function()
   it("names the version of the protocol", function()
     local host = bench.follower()
-    assert.same({ type = "raft_appended", term = 1, match = 2, version = 3 },
+    assert.same({ type = "raft_appended", term = 1, match = 2, version = 3, fingerprint = "a" },
       (host:append({ entries = entries(1, 1, 2), commit = 2 })))
     assert.same({ 1, 2 }, host.list)
   end)

@@ -15,7 +15,8 @@ local function begin(host, stored, saved, goes_on)
   local log = { snapshots = { lines = function() return lines_of(stored, -1) end } }
   local state = { has_one_part = #stored == 1 and #saved == 1,
     lines = function() return lines_of(saved, 0) end }
-  return host:call(host:require("hearsay.raft.guards.losses").find, log, state, nil, goes_on)
+  return host:call(host:require("hearsay.raft.guards.losses").find, log, state, nil,
+    goes_on or function() return true end)
 end
 
 local function find(stored, saved)

@@ -102,7 +102,10 @@ describe("a Raft snapshot of version 2", function()
     local function note(_, value) table.insert(calls, value) end
     local state = { is_map = is_map, clear = note, add = note }
     local snapshot_text = host:require("hearsay.raft.machine.snapshot_text")
-    return snapshot_text.read(snapshots, snapshot, state), calls
+    local call = host:call(snapshot_text.read, snapshots, snapshot, state,
+      function() return true end)
+    host:run(1)
+    return call.result, calls
   end
 
   it("has one part, whatever the size of its pieces", function()

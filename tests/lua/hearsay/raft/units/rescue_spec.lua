@@ -4,7 +4,7 @@ local bench = dofile("tests/lua/hearsay/raft/units/bench.lua")
 local journals = require "hearsay.log"
 local json = require "hearsay.json"
 
-local commit, disk_of = bench.commit, bench.disk_of
+local commit = bench.commit
 
 -- Starts a server that always saves `state`. Each state has its own script. The host gets `fields`.
 -- Unless the options have a version, the script has a higher one than the data.
@@ -105,8 +105,8 @@ describe("A changed script that does not raise its version", function()
     local host = saving({ { 1, "b" }, { 2, "a" } }, commit(saving(before), 1), { version = false })
     assert.same({ 1, before, {} },
       { noted(host), host:copy("snapshot 1"), host.health, host.not_serving })
-    assert.same({ false }, { host.server.machine.guards.rescue:alters_data(),
-      host.server.machine.guards.rescue.checked.defaults })
+    local checked = host.server.machine.guards.rescue.checked
+    assert.same({}, { checked.altered, checked.defaults })
   end)
 end)
 
@@ -148,7 +148,7 @@ describe("A rollback of a script that has added a default", function()
     assert.is_false(restarted(OLD, deployed(WITH_LIMIT, OLD)).server.machine.guards.rescue
       :is_inexact())
     assert.is_false(saving(NEW, saving(OLD, commit(saving(NEW), 1))).server.machine.guards.rescue
-      :alters_data())
+      :has_altered(1))
   end)
 
   it("lets the newer script return after a refusal, and differ from the others again", function()
@@ -177,7 +177,7 @@ describe("A script that loads its own snapshot after a restart", function()
     local host = commit(restarted(OLD, commit(saving(NEW), 1)), 2)
     host:run(3)
     assert.same({ 2, 1 }, { host.server.machine.applied, host.server.log.snapshot.index })
-    assert.same({}, restarted(NEW, host, "corrected").health)
+    assert.is_nil(reported(restarted(NEW, host, "corrected")))
   end)
 
   it("is left alone if it adds a default, moves values between rows, or saves the time", function()
@@ -377,14 +377,5 @@ describe("A script of a higher version that changes the data of its Raft snapsho
     function host.server.options.load() host.server.machine:halt("stops") end
     host:part(7, bench.snapshot_text(NEW))
     assert.equal(0, host.server:time())
-  end)
-
-  it("writes nothing if the replay refuses the start", function()
-    local first = commit(commit(saving(NEW, nil, { snapshot = 2 }), 2), 3)
-    local before = disk_of(first)
-    local host = saving(OLD, first, { apply = error }, { expects_errors = true })
-    assert.matches("does not start", host.errors[1])
-    assert.same({ before, 0 }, { disk_of(host), #host.copies })
-    assert.same(NEW, saving(OLD, host):copy("snapshot 2"))
   end)
 end)

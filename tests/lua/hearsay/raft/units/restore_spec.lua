@@ -2,25 +2,36 @@
 
 local bench = dofile("tests/lua/hearsay/raft/units/bench.lua")
 
-local function start(earlier, script, snapshot)
-  return bench.start({ durable = true, snapshot = snapshot }, {
-    stored = earlier and earlier.disk.stored, before = function(host) host.script = script end })
+local function start(earlier, snapshot)
+  return bench.start({ durable = true, snapshot = snapshot },
+    { stored = earlier and earlier.disk.stored })
 end
 
--- It has applied five entries of term 1. The leader of term 2 has only two of them.
-local function restored(script, snapshot)
-  return start(bench.commit(start(nil, nil, snapshot), 5), script)
+-- It has applied five entries of term 1. The leader of term 3 has only two of them.
+local function restored(snapshot)
+  return start(bench.commit(start(nil, snapshot), 5))
 end
 
-local HEARTBEAT = { term = 2, prev_index = 2, prev_term = 1 }
-local ENTRY = { term = 2, prev_index = 2, prev_term = 1, entries = { bench.entry(2, 30) },
+-- As `restored`, but a leader of term 2 has had it apply them again.
+local function replayed(snapshot)
+  local host = restored(snapshot)
+  host:append({ term = 2, prev_index = 5, prev_term = 1, commit = 5 })
+  return host
+end
+
+local function applied_after_restart(host)
+  return start(host).server.machine.guards.history.applied
+end
+
+local HEARTBEAT = { term = 3, prev_index = 2, prev_term = 1 }
+local ENTRY = { term = 3, prev_index = 2, prev_term = 1, entries = { bench.entry(3, 30) },
   commit = 3 }
 
 describe("a restored Raft follower", function()
   it("invariant 16: acks only what it has compared", function()
     assert.equal(2, restored():append(HEARTBEAT).match)
-    assert.equal(2, restored("changed"):append(HEARTBEAT).match)
-    local ack = restored(nil, 5):append(HEARTBEAT)
+    assert.equal(2, replayed():append(HEARTBEAT).match)
+    local ack = restored(5):append(HEARTBEAT)
     assert.same({ nil, 6 }, { ack.match, ack.conflict })
   end)
 
@@ -28,13 +39,13 @@ describe("a restored Raft follower", function()
     local host = restored()
     assert.equal(3, host:append(ENTRY).match)
     assert.equal(1, host:count("replaces entries 3 to 5"))
-    host:append({ term = 2, prev_index = 3, prev_term = 2, entries = bench.entries(2, 40, 41) })
-    assert.same({ 1, 2, 30 }, start(host, "changed").list)
+    host:append({ term = 3, prev_index = 3, prev_term = 3, entries = bench.entries(3, 40, 41) })
+    assert.equal(3, applied_after_restart(host))
   end)
 
   for what, snapshot in pairs({ replay = 1000, snapshot = 5 }) do
     it("takes the state of a leader that contradicts its " .. what, function()
-      local host = restored("changed", snapshot)
+      local host = replayed(snapshot)
       for _, append in ipairs({ ENTRY, ENTRY, HEARTBEAT }) do
         local ack = host:append(append)
         assert.same({ true }, { ack.needs_snapshot, ack.match })
@@ -42,11 +53,11 @@ describe("a restored Raft follower", function()
       host:run(20)
       assert.matches("the leader contradicts", host:read().err.text)
       assert.same({ 1, {} }, { host:count("takes the leader's state"), host.sent })
-      assert.equal(2, host:part(2, bench.snapshot_text({ 1, 2 }), 0, nil, 2).match)
+      assert.equal(2, host:part(2, bench.snapshot_text({ 1, 2 }), 0, nil, 3).match)
       assert.equal(3, host:append(ENTRY).match)
       assert.same({ { 1, 2, 30 } }, { host.list, host.server.machine:why_unavailable() })
-      host:append({ term = 2, prev_index = 3, prev_term = 2, entries = bench.entries(2, 40, 41) })
-      assert.same({ 1, 2, 30 }, start(host, "third").list)
+      host:append({ term = 3, prev_index = 3, prev_term = 3, entries = bench.entries(3, 40, 41) })
+      assert.equal(3, applied_after_restart(host))
     end)
   end
 
@@ -64,19 +75,16 @@ describe("a restored Raft follower", function()
     host:part(5, bench.snapshot_text({ 1 }))
     assert.is_true(start(host):append({ prev_index = 5, prev_term = 1, prev_time_us = 9 })
       .needs_snapshot)
-    host = start(bench.commit(start(), 5), "changed", 5)
+    host = replayed()
     assert.equal(2, host:append(HEARTBEAT).match)
+    host.server.machine:want_snapshot()
     host.server.machine:advance()
     host:run()
     assert.equal(6, host:append(HEARTBEAT).conflict)
   end)
 
-  it("says which entries a changed script applies again", function()
-    assert.equal(1, restored("changed"):count("a changed script applies entries 1 to 5 again"))
-  end)
-
   it("goes on comparing after a first match", function()
-    local host = restored("changed")
+    local host = replayed()
     host:append(HEARTBEAT)
     assert.is_true(host:append(ENTRY).needs_snapshot)
   end)
@@ -95,10 +103,10 @@ describe("a restored Raft follower", function()
   end)
 
   it("answers no read from a state that it has not compared", function()
-    local host = restored(nil, 5)
+    local host = restored(5)
     host:append(HEARTBEAT)
     local read = host:read()
-    host:append({ term = 2, prev_index = 2, prev_term = 1, commit = 5,
+    host:append({ term = 3, prev_index = 2, prev_term = 1, commit = 5,
       reads = { { host.server.requests.session, 1 } } })
     assert.is_nil(read.is_done)
   end)
@@ -112,21 +120,21 @@ describe("a restored Raft follower", function()
   end)
 
   it("forgets what it had applied as soon as it takes an older snapshot", function()
-    local host = restored(nil, 5)
+    local host = restored(5)
     host:append(ENTRY)
-    host:part(2, bench.snapshot_text({ 1, 2 }), 0, nil, 2)
+    host:part(2, bench.snapshot_text({ 1, 2 }), 0, nil, 3)
     assert.same({ 2, 1 },
       { host.server.machine.guards.history.applied, host.disk.stored:count("scripts") })
     host = restored()
-    host:append({ term = 2, prev_index = 2, prev_term = 1, entries = ENTRY.entries })
+    host:append({ term = 3, prev_index = 2, prev_term = 1, entries = ENTRY.entries })
     assert.equal(2, host.server.machine.guards.history.applied)
   end)
 
   it("keeps waiting if it cannot store a snapshot with the index of its own", function()
-    local host = restored(nil, 5)
+    local host = restored(5)
     host:append(ENTRY)
     host.expects_errors, host.disk.failures.append = true, "full"
-    host:part(5, bench.snapshot_text({ 9 }), 0, nil, 2)
+    host:part(5, bench.snapshot_text({ 9 }), 0, nil, 3)
     assert.is_false(host.server.machine:is_usable())
   end)
 

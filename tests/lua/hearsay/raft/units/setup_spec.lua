@@ -16,7 +16,6 @@ describe("Raft's wait for a script's setup", function()
       self.phase, loads = "loading", loads + 1
     end
     server = { term = term or 1, machine = machine, follower = { leader_commit = 1 },
-      options = { version = 4 },
       status = { progress = {}, check_service = function() checks = checks + 1 end } }
     setup = host:require("hearsay.raft.guards.setup").new(server, { applied = 2, errors = {} })
     host.startup.unfinished_inits[coroutine.running()] = true
@@ -25,10 +24,10 @@ describe("Raft's wait for a script's setup", function()
 
   it("lasts 10 s for a new entry or version, and all of on_init for an old entry", function()
     assert.same({ true, true }, { setup:may_explain(2), setup:may_explain(3) })
-    assert.is_nil(setup:ready_version())
+    assert.is_false(setup:is_ready())
     host:run(10)
     assert.same({ true, false }, { setup:may_explain(2), setup:may_explain(3) })
-    assert.equal(4, setup:ready_version())
+    assert.is_true(setup:is_ready())
   end)
 
   it("lasts 10 s for other tasks, and only for an old entry", function()
@@ -58,23 +57,6 @@ describe("Raft's wait for a script's setup", function()
     setup.history.errors[2] = 1
     assert.same({ false, 0 }, { setup:hold(2, 1, "old"), checks })
     assert.same({ true, 1 }, { setup:hold(2, 2, "new"), checks })
-  end)
-
-  it("delays a replay only before an entry of other scripts that the log still has", function()
-    local has_replay, first_new = true, 2
-    function machine.has_replay() return has_replay end
-    function setup.history.is_new_to_script(_, index) return index >= first_new end
-    setup:hold(2, 1, "no table")
-    machine.applied = 1
-    assert.is_true(setup:delays_replay())
-    first_new = 3
-    assert.is_false(setup:delays_replay())
-    has_replay, first_new = false, 2
-    assert.is_false(setup:delays_replay())
-    has_replay, machine.applied = true, 2
-    assert.is_false(setup:delays_replay())
-    setup.history, machine.applied = nil, 1
-    assert.is_nil(setup:delays_replay())
   end)
 
   it("begins again once, when the setup has ended", function()

@@ -75,18 +75,6 @@ describe("a Raft server with a version", function()
     assert.is_nil(host.measures["raft version"])
   end)
 
-  it("begins a new group with the lowest version of all", function()
-    for _, versions in ipairs({ { 2, 3 }, { 3, 2 } }) do
-      local host = bench.start({ durable = true, version = versions[1] }, bench.NEW_DISK)
-      for _, survey in ipairs(host:await("raft_survey")) do
-        host:reply(survey, { term = 0, last = { term = 0, index = 0 },
-          script_version = versions[2] })
-      end
-      host:elect()
-      assert.equal(2, host.server.log:entry_at(1)[5])
-    end
-  end)
-
   it("lets the simulator compare the state after an upgrade, unless that has failed", function()
     for count, upgrade in pairs({ [0] = error, [1] = type }) do
       local host = commit(bench.start({ version = 1, upgrade = upgrade }, bench.CHECKED), 1)
@@ -135,7 +123,7 @@ describe("a Raft server with a version", function()
   it("replays an upgrade that no snapshot has yet, without a further copy", function()
     local first = start(3)
     first.expects_errors, first.disk.failures.insert = true, "full"
-    assert.same(UPGRADED, start(4, commit(first)).list)
+    assert.same(UPGRADED, commit(start(4, commit(first))).list)
   end)
 
   it("warns if it cannot make the copy", function()
@@ -190,89 +178,5 @@ describe("a Raft server with a version", function()
   it("checks its options", function()
     assert.error_matches(function() start(1.5) end, "version must be an integer, got 1.5")
     assert.error_matches(function() bench.start({ upgrade = type }) end, "upgrade needs a version")
-  end)
-end)
-
-describe("a Raft leader with a newer script", function()
-  local function leader(version)
-    local host = bench.commit(start(version), 1)
-    host:elect()
-    return host
-  end
-
-  local function serve(host, versions)
-    for _ = 1, 20 do
-      host:run(0.1)
-      for id, version in pairs(versions) do
-        for _, append in ipairs(host:take("raft_append", id)) do
-          host:ack(append, { script_version = version })
-        end
-      end
-    end
-    return (host.latest("note") or {}).text
-  end
-
-  it("invariant 17: logs the lowest version of all, and names whom it waits for", function()
-    local host = leader(3)
-    assert.matches("version 0; version 3 waits for n2$", serve(host, { n1 = 3, n2 = false }))
-    assert.matches("version 2; version 4 waits for n0 n2$", serve(host, { n1 = 4, n2 = 2 }))
-    assert.is_nil(serve(host, { n1 = 3, n2 = 3 }))
-    assert.is_nil(serve(host, { n1 = 3 }))
-    assert.same({ 1, "0>2", "2>3" }, host.list)
-  end)
-
-  local function round(host, n1, n2)
-    host:run(0.1)
-    for id, fields in pairs({ n1 = n1, n2 = n2 }) do
-      host:ack(id, fields)
-    end
-  end
-
-  local function logged(host)
-    local count, log = 0, host.server.log
-    for index = host.server.replication.first, log:last() do
-      count = count + (log:entry_at(index)[5] and 1 or 0)
-    end
-    return count
-  end
-
-  it("invariant 17: needs a fresh ack of each, and logs a version once", function()
-    local host, new = leader(1), { script_version = 2, match = 2 }
-    round(host, new, new)
-    for _ = 1, 3 do
-      round(host, new)
-    end
-    assert.equal(0, logged(host))
-    for _ = 1, 4 do
-      round(host, new, new)
-    end
-    assert.same({ 1, 1 }, { logged(host), host.server.replication.logged_version })
-  end)
-
-  it("does not log a version that its log has, applied or not", function()
-    for _, match in ipairs({ 0, 5 }) do
-      local host, new = commit(start(3), match > 0 and 4 or 0), { script_version = 3 }
-      new.match = match
-      host:elect()
-      for _ = 1, 4 do
-        round(host, new, new)
-      end
-      assert.same({ 0 }, { logged(host), host.server.machine.guards.versions:describe_wait() })
-    end
-  end)
-
-  it("believes the newest ack, and waits for a new disk", function()
-    local host = leader(1)
-    local late = host:last_append("n1")
-    round(host, {}, { script_version = 1, is_joining = true })
-    host:ack(late, { script_version = 1 })
-    assert.matches("waits for n1 n2$", host.server.machine.guards.versions:describe_wait())
-  end)
-
-  it("invariant 17: waits for a server that has just stopped, perhaps for a rollback", function()
-    local host = leader(1)
-    serve(host, { n1 = 1, n2 = 0 })
-    assert.matches("waits for n1$", serve(host, { n2 = 1 }))
-    assert.equal(0, host.version())
   end)
 end)

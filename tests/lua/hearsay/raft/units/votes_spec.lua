@@ -23,18 +23,6 @@ describe("the ballot of a Raft server", function()
       votes.compare(follower(true)).script, votes.compare(follower()).script })
   end)
 
-  it("has no vote while `load` has converted the data to a version that is yet to come", function()
-    local function has_vote(is_durable, version, altered)
-      local host, server = bench.follower({ durable = is_durable, version = version })
-      if altered then
-        server.machine.guards.rescue.checked.altered = altered
-      end
-      return votes.hold(host).vote ~= nil
-    end
-    assert.same({ false, true, true, true },
-      { has_vote(true, 1, 1), has_vote(true, 1), has_vote(true, 0, 1), has_vote(false, 1) })
-  end)
-
   it("is withdrawn when a leader's snapshot replaces the state", function()
     local host = follower()
     votes.hold(host)
@@ -42,18 +30,6 @@ describe("the ballot of a Raft server", function()
     votes.cast(host, "n1", { 5 })
     votes.cast(host, "n2", { 5 })
     assert.is_nil(host.not_serving)
-  end)
-
-  it("is compared with those of other scripts by its vote, if all have one", function()
-    local function differs(ballots)
-      local host = follower()
-      votes.hold(host, ballots)
-      host:run(1)
-      return host:count("states differ") > 0
-    end
-    assert.is_true(differs({ { SAME, hash = 5 }, { SAME } }))
-    assert.is_false(differs({ { SAME, hash = 5, script = "other" }, { SAME } }))
-    assert.is_false(differs({ { SAME, script = "other" }, { SAME, vote = false } }))
   end)
 end)
 
@@ -84,14 +60,6 @@ describe("a Raft follower asks for a vote", function()
     assert.same({ true, true }, { asks(host), asks(repair(host)) })
     host = repair(outvote(follower(true)))
     assert.is_false(asks(repair(outvote(host))))
-  end)
-
-  it("while different scripts apply new entries", function()
-    local host = follower(true)
-    votes.compare(host, { { SAME, script = "other" }, { SAME } })
-    assert.same({ false, true }, { asks(host), asks(bench.commit(host, 3)) })
-    votes.compare(host, { { SAME }, { SAME, script = false } })
-    assert.is_false(asks(bench.commit(host, 4)))
   end)
 end)
 

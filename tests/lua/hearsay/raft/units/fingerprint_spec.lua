@@ -1,0 +1,215 @@
+-- Which edits of a script change its fingerprint. The scripts run in this Lua state.
+
+local new_host = dofile("tests/lua/hearsay/raft/units/fake_node.lua")
+
+local chunks = {}
+
+-- Runs the script "main.lua" of some files, and returns its rules and the module. The script
+-- returns the options of raft.start.
+local function take(files, arguments)
+  local host = new_host({ "n0" })
+  local loaded = { hearsay = host.node, string = string, math = math }
+  local globals = setmetatable({ math = math, arg = { [0] = "main.lua" } }, { __index = _G })
+  local group = { commit = 0 }
+  host.startup.on_init = { print }
+  function host.node.on_init(fn) table.insert(host.startup.on_init, fn) end
+  host.node.log = print
+  function host.calls.read_source(path) return files[path] end
+  function host.calls.upvalue(fn, index) return debug.getupvalue(fn, index) end
+  local function search(name)
+    local path = name .. ".lua"
+    return files[path] and load(files[path], "@" .. path, "t", globals), path
+  end
+  globals._G = globals
+  globals.package = { loaded = loaded, preload = { cjson = true }, searchers = { type, search } }
+  local script_hash = { of = require("hearsay.internal.script_hash").of,
+    running = function() return ("%016x"):format(#files["main.lua"]) end }
+  function globals.require(name)
+    if name:find("fingerprint") and not loaded[name] then
+      local path = ("lua/%s.lua"):format(name:gsub("%.", "/"))
+      chunks[name] = chunks[name] or string.dump(assert(loadfile(path)))
+      loaded[name] = load(chunks[name], "@" .. path, "b", globals)()
+    end
+    loaded[name] = loaded[name] or name == "hearsay.internal.script_hash" and script_hash
+      or files[name .. ".lua"] and search(name)() or host:require(name)
+    return loaded[name]
+  end
+  table.move(arguments or {}, 1, 9, 1, globals.arg)
+  local source = files["main.lua"]:gsub("^#[^\n]*", "")
+  group.options = assert(load(source, "@main.lua", "t", globals))(group, files.input)
+  local fingerprint = globals.require("hearsay.raft.fingerprint")
+  return fingerprint.take(group), fingerprint
+end
+
+local function are_alike(files, others, arguments)
+  local rules, fingerprint = take(files)
+  return fingerprint.are_alike(rules.fingerprint, take(others, arguments).fingerprint)
+end
+
+-- Whether a script stays alike if X is replaced by 1 and then by 2.
+local function survives(source, module)
+  local function files(value)
+    return { ["main.lua"] = ("local group, input = ...\n" .. source):gsub("X", value),
+      ["module.lua"] = module and module:gsub("X", value) }
+  end
+  return are_alike(files("1"), files("2"))
+end
+
+local function with_apply(before, body)
+  return ("%s\nreturn { apply = function(op)\n%s\nend }"):format(before, body)
+end
+
+local NODE, DICT = 'local node = require "hearsay" ', 'local d = require("hearsay.dict").new() '
+
+describe("a script's fingerprint changes with", function()
+  for what, case in pairs({
+    ["the code of `apply`"] = { "", "return X" },
+    ["its nested blocks"] = { "",
+      "if op then for _ = 1, 2 do op = function() end end end\nreturn X" },
+    ["an upvalue"] = { "local n = X", "return n" },
+    ["the type of a number"] = { "local n = ({ 1, 1.0 })[X]", "return n" },
+    ["a constant"] = { "local N <const> = X", "return N" },
+    ["a constant in a constant"] = { "local M <const> = X\nlocal N <const> = M + 1", "return N" },
+    ["a function that it calls"] = { "local function f() return X end", "return f()" },
+    ["the choice between functions of one line"] = {
+      "local f = ({ function() return 1 end, function() return 2 end })[X]", "return f()" },
+    ["the choice between functions that end in one line"] = {
+      "local f = ({ function()\nreturn 1 end, function() return 2 end })[X]", "return f()" },
+    ["a named field"] = { "local t = { a = X, b = 0 }", "return t.a, t.b" },
+    ["any field of a table that it passes on"] = { "local t = { a = 0, b = X }", "return t, t.a" },
+    ["any field of a table that it indexes"] = { "local t = { a = 0, b = X }",
+      "return t.a, t[op]" },
+    ["a key"] = { "local t = { [X] = true }", "return t" },
+    ["the key of a nested table"] = { "local t = { [X] = {} }", "return t" },
+    ["a nested table"] = { "local t = { { X } } t.t = t", "return t" },
+    ["which tables are the same"] = { "local a, b = {}, {} local t = { a, b, ({ a, b })[X] }",
+      "return t" },
+    ["a metatable"] = { "local t = setmetatable({}, { __index = { a = X } })", "return t.a" },
+    ["a function of Lua"] = { "local f = ({ math.min, math.max })[X]", "return f()" },
+    ["a module of Lua"] = { "local t = ({ math, string })[X]", "return t" },
+    ["a module of which it names a field"] = { "local t = ({ math, string })[X]", "return t.none" },
+    ["a global"] = { "_G.limit = X", "return limit" },
+    ["a field that it has given a module"] = { NODE .. "node.limit = X", "return node.limit" },
+    ["a field that it has given the group"] = { "group.limit = X", "return group" },
+    ["a field that has the name of one of the node"] = { "local t = { id = X }", "return t.id" },
+    ["the contents of a dict"] = { DICT .. "d:set('a', X)", "return d:get(op)" },
+    ["a method that it has given a dict"] = { DICT .. "function d.f() return X end",
+      "return d:f()" },
+    ["an error"] = { 'local e = require("hearsay.errors").new("abort", "X")', "return nil, e" },
+    ["what on_init assigns"] = { NODE .. "local n = 0 node.on_init(function() n = X end)",
+      "return n" },
+    ["what on_init puts into a table"] = {
+      NODE .. "local t = {} node.on_init(function() t.a = X end)", "return t" },
+    ["what on_init puts into a field"] = {
+      NODE .. "local t = {} node.on_init(function() t.a = X end)", "return t.a" },
+    ["what on_init may put into a field"] = {
+      NODE .. "local t = {} node.on_init(function() t['a'] = X end)", "return t.a" },
+    ["what one on_init prepares for another"] = { NODE .. "local a, b = 0, 0\n"
+      .. "node.on_init(function() a = X end)\nnode.on_init(function() b = a end)", "return b" },
+  }) do
+    it(what, function()
+      assert.is_false(survives(with_apply(case[1], case[2])))
+      assert.is_true(survives(with_apply("local _ = X\n" .. case[1]:gsub("X", "1"),
+        (case[2]:gsub("X", "1")))) or what:find("of one line") ~= nil)
+    end)
+  end
+
+  it("its version, `save`, `load` or `state`", function()
+    for _, field in ipairs({ "version = X", "save = function() return X end",
+      "load = function() return X end", "state = { X }" }) do
+      assert.is_false(survives(("return { %s }"):format(field)))
+    end
+  end)
+
+  it("a value of a module", function()
+    assert.is_false(survives(with_apply('local m = require "module"', "return m.a"),
+      "return { a = X }"))
+    assert.is_true(survives(with_apply('local m = require "module"', "return m.a"),
+      "return { b = X }"))
+  end)
+
+  it("a method that it has given strings", function()
+    local is_alike = survives(with_apply("function string.own() return X end", "return op:own()"))
+    rawset(string, "own", nil)
+    assert.is_false(is_alike)
+  end)
+
+  it("a value that it has read from outside, but not one from a clock", function()
+    for word, is_alike in pairs({ io = false, getenv = false, dofile = false, clock = true }) do
+      local source = with_apply(("local _, n = ... local %s"):format(word), "return n")
+      assert.equal(is_alike, are_alike({ ["main.lua"] = source, input = 1 },
+        { ["main.lua"] = source, input = 2 }))
+    end
+  end)
+end)
+
+describe("any edit changes the fingerprint of a script whose `apply` reaches", function()
+  for what, case in pairs({
+    ["a coroutine"] = { "local c = coroutine.create(print)", "return c" },
+    ["a closure of the library"] = { "local f = ('a'):gmatch('.')", "return f" },
+    ["an object of the library"] = { "local t = setmetatable({}, { __index = rawget })",
+      "return t" },
+    ["a kept dict"] = { DICT .. 'require("hearsay.durable.registry").shelves[d] = {}', "return d" },
+    ["a table as a key"] = { "local t = { [{}] = 1 }", "return t" },
+    ["a variable that is set later"] = { "local n\nlocal function f() n = 1 end", "return n" },
+    ["all globals"] = { "", "return _G[op]" },
+    ["its environment"] = { "", "return _ENV[op]" },
+    ["all globals by another name"] = { "local t = _G", "return t.a" },
+    ["a module that it loads"] = { "", "return require('module')" },
+    ["a global from a function without source"] = { "local f = load('return a', '=f', 't', _G)",
+      "return f" },
+  }) do
+    it(what, function()
+      assert.is_false(survives(with_apply("local _ = X " .. case[1], case[2])))
+      assert.is_true(survives(with_apply("--[[ X ]] " .. case[1], case[2])))
+    end)
+  end
+
+  it("anything in doubt, also an edit of a module or a parameter", function()
+    local source = with_apply("", "return require('module')")
+    assert.is_false(survives(source, "return X"))
+    assert.is_false(are_alike({ ["main.lua"] = source }, { ["main.lua"] = source }, { "a=1" }))
+  end)
+end)
+
+describe("a script's fingerprint stays the same if it changes", function()
+  for what, case in pairs({
+    ["a comment"] = { "", "return 0 -- X" },
+    ["a field that `apply` does not name"] = { "local t = { a = 0, b = X }",
+      "return t.a, op.t, op:t()" },
+    ["a constant that it does not name"] = { "local N <const> = 0\nlocal M <const> = X",
+      "return N" },
+    ["an option of the group"] = { "group.commit = X", "return group" },
+    ["the node's id"] = { NODE .. "node.id = X", "return node.id, node.log" },
+    ["the library"] = { NODE .. "node.f = ({ math.min, math.max })[X]", "return node.f" },
+    ["a handler, beside a state that is nil"] = { "local n local _ = X", "n = op return n" },
+    ["a handler, beside a module of the library"] = { "local _ = X",
+      'return require "hearsay.json", require("hearsay")' },
+    ["an on_init that shares nothing"] = { NODE .. "local t = { a = 0, b = X }\n"
+      .. "node.on_init(function() node.log(t.b) end)", "return t.a, node.log" },
+  }) do
+    it(what, function()
+      assert.is_true(survives(with_apply(case[1], case[2])))
+    end)
+  end
+
+  it("the lines of its functions, or its first line", function()
+    local source = with_apply("local n = 1", "return n")
+    assert.is_true(are_alike({ ["main.lua"] = source },
+      { ["main.lua"] = "#!/bin/it's\n\nlocal _ = function() end\n" .. source }))
+  end)
+end)
+
+describe("the rules of a script", function()
+  it("are the same in every release", function()
+    local source = with_apply("local t = { 1.5, a = { math.min } }", "return t, math.pi")
+    assert.equal("cef03d2b4fec23d9a70e8562a93d25da",
+      take({ ["main.lua"] = source }).fingerprint)
+  end)
+
+  it("name it with the parameters that cannot be secrets", function()
+    assert.equal("main.lua a=5 b=true c=false key=.. .. (script 00000009)",
+      take({ ["main.lua"] = "return {}" },
+        { "a=5", "b=true", "c=false", "key=abc", "abc", "durable=true" }).script)
+  end)
+end)
