@@ -573,7 +573,7 @@ function Nodes:stop(id, ...)
   warn_without_disk(self, "stopped")
   assert(self.cluster:await(function(done)
     for _, one in ipairs(ids) do
-      drain.begin(self.cluster, one, drain.LIMIT, done)
+      drain.begin(self.cluster, one, done)
     end
   end, drain.LIMIT + drain.LAST_SECONDS + 1, #ids))
   check(self)
@@ -617,16 +617,14 @@ local function start_nodes(self, ids, change)
   self:run(0)
 end
 
---- Starts a node that was killed or stopped. It has only its disk. This deploys a script:
---
---     nodes:stop("n0")
---     nodes:start("n0", { script = "new.lua", args = { quota = 5 } })
+--- Starts a node that was killed or stopped. It has only its disk. After `nodes:stop("n0")`,
+-- `nodes:start("n0", { script = "new.lua", args = { quota = 5 } })` deploys a script.
 -- @tparam string|{string,...} id or several
 -- @tparam[opt] table change another `script`, other `args`, or both, as for testing.start. They
 --   also hold for the node's later restarts. What you leave out stays as the node last had it
 -- @raise if the script does not load
-function Nodes:start(id, ...)
-  start_nodes(self, ids_and_change(self, "nodes:start", id, ...))
+function Nodes:start(id, change, ...)
+  start_nodes(self, ids_and_change(self, "nodes:start", id, change, ...))
 end
 
 --- Pauses a node. Messages to it wait.
@@ -693,10 +691,10 @@ end
 --- Kills a node and starts it again at the same instant.
 -- @tparam string|{string,...} id or several
 -- @tparam[opt] table change another `script` or other `args`, as for `start`
-function Nodes:restart(id, ...)
-  local ids, change = ids_and_change(self, "nodes:restart", id, ...)
+function Nodes:restart(id, change, ...)
+  local ids, taken = ids_and_change(self, "nodes:restart", id, change, ...)
   self:kill(ids)
-  start_nodes(self, ids, change)
+  start_nodes(self, ids, taken)
 end
 
 --- The names of the files on a node's disk, sorted.

@@ -11,7 +11,6 @@ local lists = require "sim.base.lists"
 ---@field is_over boolean whether the node has ended
 ---@field private cluster table
 ---@field private id string
----@field private limit_us integer
 ---@field private began_us integer
 ---@field private closed_us integer? when the node's input was closed
 ---@field private has_handed_over boolean? the script has replied that it needs no drain
@@ -52,9 +51,9 @@ function Drain:may_close_input()
   local world = self.cluster.world
   local active_us, owes_replies = world:pending_work(self.id)
   local has_nobody_to_tell = #self.cluster.nodes == 1 or self.has_handed_over
-  local idle_until_us = math.max(active_us, self.began_us) + self.limit_us // 3
+  local idle_until_us = math.max(active_us, self.began_us) + drain.LIMIT * 1e6 / 3
   return has_nobody_to_tell and not owes_replies
-    or world:now_us() >= math.min(self.began_us + self.limit_us, idle_until_us)
+    or world:now_us() >= math.min(self.began_us + drain.LIMIT * 1e6, idle_until_us)
 end
 
 ---@package
@@ -77,7 +76,7 @@ end
 ---@package
 function Drain:announce()
   local client = self.cluster:client()
-  client:request(self.id, { type = "live_stop" }, self.limit_us / 1e6, function(reply)
+  client:request(self.id, { type = "live_stop" }, drain.LIMIT, function(reply)
     self.has_handed_over = reply and not reply.needs_drain
   end)
 end
@@ -85,13 +84,12 @@ end
 --- Begins to stop a script that runs.
 ---@param cluster table see sim.run.cluster
 ---@param id string
----@param limit number the most seconds until the node's input is closed
 ---@param done fun() called once the node has ended, or a fault has killed it
 ---@return sim.Drain
-function drain.begin(cluster, id, limit, done)
+function drain.begin(cluster, id, done)
   local world = cluster.world
-  local self = setmetatable({ cluster = cluster, id = id, limit_us = math.ceil(limit * 1e6),
-    began_us = world:now_us(), is_over = false, done = done }, Drain)
+  local self = setmetatable({ cluster = cluster, id = id, began_us = world:now_us(),
+    is_over = false, done = done }, Drain)
   cluster.drains[id] = self
   cluster:record(id, "signalled")
   world:refuse_clients(id)

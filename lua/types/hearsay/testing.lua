@@ -151,10 +151,8 @@ function a_nodes:kill(id) end
 ---@param id string|string[] or several, which stop at the same time
 function a_nodes:stop(id) end
 
----Starts a node that was killed or stopped. It has only its disk. This deploys a script:
----
----    nodes:stop("n0")
----    nodes:start("n0", { script = "new.lua", args = { quota = 5 } })
+---Starts a node that was killed or stopped. It has only its disk. After `nodes:stop("n0")`,
+---`nodes:start("n0", { script = "new.lua", args = { quota = 5 } })` deploys a script.
 ---
 ---Raises if the script does not load
 ---@param id string|string[] or several

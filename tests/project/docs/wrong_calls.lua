@@ -13,6 +13,7 @@ local SURPLUS, UNKNOWN = "one too many", { no_such_option = 1 }
 local TAKES_ALL = {}
 for name in ([[hearsay.log hearsay.spawn hearsay.claim hearsay.always hearsay.parameters
   hearsay.tasks.run hearsay.tasks.spawn hearsay.testing.isolate hearsay.testing.kill
+  hearsay.testing.stop
   hearsay.testing.pause hearsay.testing.resume hearsay.testing.restart Nodes.start
   hearsay.topology.build sim.base.schema.tuple]]):gmatch("%S+") do
   TAKES_ALL[name] = true
