@@ -11,6 +11,7 @@ local generated_load = require "sim.run.load.generated"
 local failure = require "sim.base.failure"
 local fidelity = require "sim.diagnosis.fidelity"
 local finding = require "sim.verdict.finding"
+local from = require "sim.options.from"
 local headline = require "sim.show.account.headline"
 local interrupts = require "sim.base.interrupts"
 local json = require "hearsay.json"
@@ -20,6 +21,7 @@ local models = require "sim.checkers.txn.models"
 local own_topology = require "sim.run.own_topology"
 local policy = require "sim.verdict.policy"
 local replicas = require "sim.run.recovery.replicas"
+local probe_script = require "sim.program.probe"
 local runner = require "sim.run.runner"
 local sample = require "sim.calibration.sample"
 local scales = require "sim.calibration.scales"
@@ -46,8 +48,8 @@ local MIN_FAILOVER = 0.2 -- seconds; a program that fails over faster is assumed
 ---@return sim.Changes
 local function plain_with(changes)
   local all = {}
-  for _, from in ipairs({ PLAIN, changes }) do
-    for name, value in pairs(from) do
+  for _, some in ipairs({ PLAIN, changes }) do
+    for name, value in pairs(some) do
       all[name] = value
     end
   end
@@ -299,6 +301,25 @@ local function learn(opts, tick, keep)
   end
 end
 
+-- Learns the traits of the new script of a deployment. The nodes count as having a disk only if the
+-- old script uses one too. A parameter is varied only if both scripts take the same values.
+local function learn_deployment(opts, tick, keep)
+  local old, found = from.old_alone(opts), nil
+  learn(from.new_alone(opts), tick, function(better)
+    found = better
+    keep(found)
+  end)
+  found.choices = lists.filter(found.choices, function(choice)
+    return not is_given(old, choice.name) and not lists.find(choice.values, function(value)
+      return not probe_script(lists.append(description.command(old),
+        { choice.name .. "=" .. value }), opts.program.limits, opts.disk)
+    end)
+  end)
+  local run = run_plain(old, { recovery = false }, {}, tick)
+  local _ <close> = run.world
+  found.has_disk = found.has_disk and disk.is_shown(run)
+end
+
 --- Calibrates a program, and returns its traits. Raises a failure if the program cannot run.
 ---@param opts sim.Description
 ---@param deadline number? when to stop, on the clock of machine.now
@@ -307,7 +328,8 @@ end
 function calibration.run(opts, deadline, tick)
   machine.deadline(deadline)
   local found = traits_of.blank(opts)
-  local _, why, status = failure.catch(learn, opts, tick, function(better) found = better end)
+  local _, why, status = failure.catch(opts.from and learn_deployment or learn, opts, tick,
+    function(better) found = better end)
   local is_interrupted = interrupts.is_pending()
   machine.deadline()
   failure.need(not why or is_interrupted, why, status)

@@ -6,6 +6,7 @@ local challenge_runs = require "sim.options.challenge_runs"
 local challenges = require "sim.options.challenges"
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
+local from = require "sim.options.from"
 local grade = require "sim.challenge"
 local lists = require "sim.base.lists"
 local sources = require "sim.nemesis.sources"
@@ -49,8 +50,12 @@ end
 ---@param tick fun()
 ---@return sim.Grade? # nil if the first runs did not finish before the deadline
 return function(task, line, range, tick)
+  local searched = line.run
+  if searched.from then -- a challenge has no deployment, nor the disk that a deployment implies
+    searched = description.vary(from.new_alone(searched), { disk = line.asked.disk ~= nil })
+  end
   local opts, faulty = table.unpack(
-    challenge_runs.list(task, describe(task, line.run, line.without)))
+    challenge_runs.list(task, describe(task, searched, line.without)))
   local state = { opts = opts, faulty_opts = faulty, attempts = {},
     entry = { task = task_for(task, opts), bin = opts.given.bin, args = opts.args, flags = {} } }
   local function run(of, first, last)

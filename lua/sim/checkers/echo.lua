@@ -11,11 +11,11 @@ local LISTED = 48 -- the maximum number of wrong echoes that the results list
 --- echo is not.
 ---
 --- There are two exceptions. The policy "hearsay" allows any refusal, since a server that is down
---- refuses connections. A run on real machines allows error 11 (temporarily unavailable), since a
---- host sends that error while its program is down.
+--- refuses connections. A run on real machines or with a deployment allows error 11 (temporarily
+--- unavailable), since a host sends that error while its program stops or is down.
 ---@param history table[] the operations. An "echo" has the sent text in `value` and the reply in
 ---   `result`; other operations are ignored
----@param opts {policy: sim.PolicyName?, live: table?}?
+---@param opts {policy: sim.PolicyName?, live: table?, from: string[]?}?
 ---@return table # the results. `errors` lists up to 48 wrong echoes, `error-count` counts all wrong
 ---   echoes, and `unanswered-count` counts the echoes without any reply
 function echo.check(history, opts)
@@ -27,7 +27,7 @@ function echo.check(history, opts)
         unanswered = unanswered + 1
       end
       local may_refuse = opts.policy == "hearsay"
-        or opts.live and op.error and op.error.name == "temporarily_unavailable"
+        or (opts.live or opts.from) and op.error and op.error.name == "temporarily_unavailable"
       if op.outcome == "fail" and not may_refuse
         or op.outcome == "ok" and not value.equal(op.value, op.result) then
         wrong = wrong + 1

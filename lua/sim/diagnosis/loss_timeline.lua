@@ -99,6 +99,14 @@ local function fate_of(tries)
   return #tries == 1 and "it does not arrive" or "none arrives"
 end
 
+-- Says how a fault has ended a node.
+---@param window sim.Window
+---@return string
+local function ending_of(window)
+  local steps = { deploy = "stops for the deployment", rollback = "stops for the rollback" }
+  return steps[window.fault] or "is killed"
+end
+
 -- Adds the start and the end of the partition or the outage in which a message was dropped.
 ---@param run sim.Run
 ---@param message sim.Carrier
@@ -109,7 +117,7 @@ local function add_fault(run, message, add)
     add(window.from_us, "a partition separates %s from %s", message.src, message.dest)
     add(faults.end_us(window), "the partition heals")
   elseif window and message.drop.reason == "receiver-down" and not window.absences then
-    add(window.from_us, "%s is killed", message.dest)
+    add(window.from_us, "%s %s", message.dest, ending_of(window))
     add(faults.end_us(window), "%s restarts", message.dest)
   end
 end
@@ -181,9 +189,9 @@ end
 ---@param to_us number
 ---@param add sim.AddLossEvent
 local function add_kill(run, node, from_us, to_us, add)
-  local killed_us = losses.killed_between(run, node, from_us, to_us)
+  local killed_us, window = losses.killed_between(run, node, from_us, to_us)
   if killed_us then
-    add(killed_us, "%s is killed, and loses its memory", node)
+    add(killed_us, "%s %s, and loses its memory", node, ending_of(window))
   end
 end
 

@@ -75,11 +75,11 @@ local function has_erased(fault, node)
   return faults.traits(fault.fault).erases_memory and contains(fault.silenced or {}, node)
 end
 
--- Returns when a node first lost its memory between two times.
+-- Returns when a node first lost its memory between two times, and to which fault.
 local function killed_between(run, node, from_us, to_us)
   for _, fault in ipairs(run.faults) do
     if has_erased(fault, node) and fault.from_us >= from_us and fault.from_us <= to_us then
-      return fault.from_us
+      return fault.from_us, fault
     end
   end
 end

@@ -36,8 +36,10 @@ end
 local function excerpt_of_text(run, text)
   local located = run.opts.engine.is_script and script_errors.split(text) or ""
   local name, rest = located:gsub("^%.%.%.", ""):match("^(%S+%.lua)(:%d+: .*)$")
-  local path = name and lists.find(lists.append({ run.opts.program.words[1] },
-    (run.world:modules())), function(file) return file:sub(-#name) == name end)
+  local path = name and lists.find(lists.append({ run.opts.program.words[1],
+    run.cluster.opts.command[1] }, (run.world:modules())), function(file)
+    return file:sub(-#name) == name
+  end)
   local lines = path and lists.matches(require "hearsay.excerpt"(path .. rest), "\t> ([^\n]*)")
   return lines and lines[1] and lines or nil
 end

@@ -1,10 +1,12 @@
 --- Generates the run for a seed: the options that its strategy chooses, plus the checks that all
 --- seeds get. The run depends only on the seed and the plan.
 
+local add_deployment = require "sim.explore.deployment"
 local clock = require "sim.calibration.clock"
 local schedule = require "sim.explore.schedule"
 local description = require "sim.options.description"
 local extension = require "sim.base.extension"
+local from = require "sim.options.from"
 local lists = require "sim.base.lists"
 local plans = require "sim.explore.plan"
 local randoms = require "hearsay.random"
@@ -111,7 +113,8 @@ return function(opts, seed, plan)
     traits = traits, has_disk = has_disk,
     faults = strategy.faults(plans.faults(plan, has_disk), plan) })
   changes["warm-up"] = changes["warm-up"] or clock.warm_up(traits.clock)
-  changes.args = lists.append(lists.append({}, opts.args), changes.args or args)
+  args = changes.args or args
+  changes.args = lists.append(lists.append({}, opts.args), args)
   add_checks(changes, seed, plan)
   if waits_by_itself(opts) then
     changes["quiet-time"] = nil -- it would be a deadline
@@ -123,5 +126,10 @@ return function(opts, seed, plan)
   end
   changes.seed = own_seed or seed
   changes.disk = plan.offers_disk and traits.has_disk or nil -- else it would change nothing
-  return description.vary(opts, changes)
+  if not opts.from then
+    return description.vary(opts, changes)
+  elseif not from.is_parameters(opts) then -- only the user chooses what a deployment changes
+    changes.from = lists.append(lists.append({}, opts.from), args)
+  end
+  return add_deployment(description.vary(opts, changes), plan, has_disk)
 end

@@ -6,6 +6,7 @@ local description = require "sim.options.description"
 local engines = require "sim.engines"
 local failure = require "sim.base.failure"
 local faults = require "sim.nemesis.faults"
+local from = require "sim.options.from"
 local graph = require "sim.graph"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
@@ -46,6 +47,7 @@ local sources = require "sim.nemesis.sources"
 ---   empty if the user has fixed the nodes
 ---@field large_count integer? the number of nodes in the "large cluster" variation, if the search
 ---   may run it
+---@field rolls_back boolean whether some runs of a search with --from roll their deployment back
 ---@field max_rate number? the rate of the challenge
 ---@field traits sim.Traits
 
@@ -214,6 +216,8 @@ function plan.new(opts, wanted, challenge)
   local self = { fixed = {}, is_challenge = challenge ~= nil, first_seed = opts.seed,
     max_rate = challenge and challenge.rate,
     time_limit = opts.given["time-limit"] and opts.time_limit or nil }
+  self.rolls_back = opts.from ~= nil and not from.has_steps(opts)
+    and not lists.contains(wanted.without, "rollback")
   for name in pairs(opts.given) do
     self.fixed[name] = true
   end

@@ -3,6 +3,7 @@
 
 local checklist = require "sim.explore.checklist"
 local schedule = require "sim.explore.schedule"
+local from = require "sim.options.from"
 local lists = require "sim.base.lists"
 local plans = require "sim.explore.plan"
 local sources = require "sim.nemesis.sources"
@@ -69,6 +70,11 @@ return function(plan, opts)
     end
   end
   local usable = lists.map(plans.faults(plan), function(fault) return fault.name end)
+  if plan.rolls_back then
+    table.insert(usable, "rollback")
+  elseif opts.from and not from.has_steps(opts) then
+    table.insert(left_out, { name = "rollback", why = "excluded by --without" })
+  end
   return { faults = lists.append(sources.names(opts), usable), left_out = left_out, cells = cells,
     requested = plans.requested(plan, opts), checks_off = checks_off(plan, opts),
     styles = styles,

@@ -20,6 +20,8 @@ local SLOW_SEEDS = 8 -- the most seeds that are named for taking too long
 -- under its own name.
 ---@type {name: string, faults: string[]}[]
 local KINDS = {
+  { name = "deployments", faults = { "deploy" } },
+  { name = "rollbacks", faults = { "rollback" } },
   { name = "partitions", faults = { "partition", "cut", "one-way", "region" } },
   { name = "pauses", faults = { "pause", "stall" } },
   { name = "kills", faults = { "kill", "kill-at", "crash" } },

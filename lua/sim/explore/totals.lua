@@ -92,7 +92,9 @@ local SHRUNK = schema.object({
   story = schema.list(schema.object({ time = integer, kind = text, text = text }, nil, any)),
 }, { ["failing-seeds"] = integer, ["two-bugs"] = text, ["our-limits"] = schema.list(text),
   parting = PARTING, ["go-on"] = text, ["from-seed"] = integer, ["look-inside"] = text,
-  suspects = cells.suspects_schema }, any)
+  suspects = cells.suspects_schema,
+  deployment = schema.object({ old = text, new = text, cause = text }, { culprit = text }, any),
+}, any)
 
 -- The schema of a file that --merge reads.
 local PART = schema.object({

@@ -7,6 +7,7 @@
 
 local adversary = require "sim.nemesis.adversary"
 local ambush = require "sim.nemesis.ambush"
+local deployment = require "sim.nemesis.deployment"
 local faults = require "sim.nemesis.faults"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
@@ -35,6 +36,8 @@ local timeline = require "sim.record.timeline"
 ---@field struck string[]? the nodes that it affected, if they could still reply
 ---@field absences sim.Absence[]? of nodes that came and went
 ---@field is_cut_short true? it ended before it had reached all its nodes
+---@field script string? the script that a step of a deployment installs
+---@field is_of_rollout true? it is a step of a deployment that --faults does not list
 ---@field effects integer? see sim.nemesis.effects. What overlapping windows strike counts for each
 
 --- Returns the functions that begin and end a fault of some nodes.
@@ -62,17 +65,19 @@ end
 
 -- Returns functions that begin and end a window of a fault; `stream` names its random numbers.
 -- Windows are numbered in the order in which they begin. A window has no effect if --fault-windows
--- leaves it out, or if the fault finds no node to strike in so many `tries` (default 1).
+-- leaves it out, or if the fault finds no node to strike in so many `tries` (default 1). The
+-- windows of a rollout always take effect, even after the other faults have ended.
 local function switch(self, cluster, opts, stream, fault, tries)
   local world, name = cluster.world, fault.name
   local count, window, finish, more = fault.turn and fault.turn - 1 or 0, nil, nil, nil
 
   local function open()
     self.count, count = self.count + 1, count + 1
-    window = { number = self.count, fault = name, from_us = world:now_us() - self.start_us }
+    window = { number = self.count, fault = name, from_us = world:now_us() - self.start_us,
+      is_of_rollout = fault.is_of_rollout }
     local nodes, others = targets_of(cluster, fault)
     local has_target = not (nodes and not nodes[1] or others and not others[1])
-    if has_target and not self.is_over
+    if fault.is_of_rollout or has_target and not self.is_over
       and (not opts.fault_windows or opts.fault_windows[self.count]) then
       local random = randoms.stream(opts.seed, ("%s %d"):format(stream, count))
       local calls = faults.get(name).calls
@@ -87,6 +92,7 @@ local function switch(self, cluster, opts, stream, fault, tries)
         window.text, finish, window.silenced, window.cut, more, warning =
           begin(cluster, random, nodes, others, kind)
         window.struck, window.absences = more and more.struck, more and more.absences
+        window.script = faults.get(name).is_step and more and more.script
         self.mistakes[name] = warning or self.mistakes[name]
         if finish then
           break
@@ -160,7 +166,8 @@ end
 --   reply, or nil; cut: a node to the nodes that it does not hear, or nil. `origins` has, by
 --   number, what --faults needs to repeat a window: {nodes, others, kind, turn}. If it waits for
 --   one message, also `caught`, its id, or else is_idle. The caller may set `on_heal(window)`.
---   `mistakes` has a warning for each user's fault that returned doubtful results, by its path
+--   `mistakes` has a warning for each user's fault that returned doubtful results, by its path.
+--   With --from it has the `deployment`, which the caller must complete and stop
 function nemesis.start(cluster, opts, scheduled)
   local self = { windows = {}, origins = {}, mistakes = {}, count = 0, is_over = false,
     start_us = cluster.world:now_us() }
@@ -190,6 +197,10 @@ function nemesis.start(cluster, opts, scheduled)
   if opts.adversary and opts.adversary[1] then
     adversary.start(cluster, opts, aimed)
   end
+  self.deployment = opts.from and deployment.start(cluster, opts, function(name, nodes)
+    return switch(self, cluster, opts, "rollout",
+      { name = name, nodes = nodes, is_of_rollout = true })
+  end)
   function self.stop()
     self.is_over = true
     for _, close in ipairs(closes) do

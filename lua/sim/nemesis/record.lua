@@ -79,6 +79,7 @@
 ---@field is_lasting boolean? --nemesis keeps the fault on for the whole load, and does not switch
 ---   it on and off
 ---@field is_permanent boolean? the nodes stay down after the window ends
+---@field is_step boolean? the fault is a step of a deployment, and needs --from
 ---@field is_special boolean? the fault suits only some runs, so it is not in the list of general
 ---   faults, `faults.names`
 ---@field variant_of string? the more general fault of which this fault is a special case

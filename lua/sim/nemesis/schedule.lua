@@ -81,7 +81,10 @@ local function parse_fault(text)
   if not (takes_file or kind and schedule.is_kind(kind)) then -- a file may have = in its name
     plain, kind = name, nil
   end
-  local found, hint = kinds.one_of(faults.all, faults.load)(plain)
+  local found, hint = plain, nil
+  if not lists.contains(faults.steps, plain) then
+    found, hint = kinds.one_of(faults.all, faults.load)(plain)
+  end
   if not found then
     return nil, hint
   elseif lacks_end and not faults.get(found).is_permanent then

@@ -56,11 +56,12 @@ sources.all = {
 sources.options = lists.map(sources.all, function(source) return source.option end)
 
 --- Returns the names of the faults that a run's options ask for. A name may occur more than once.
+--- --from always asks for `deploy`.
 ---@param opts sim.Description
 ---@param how? {in_time: boolean} with `in_time`, only faults that can begin before the load ends
 ---@return string[]
 function sources.names(opts, how)
-  local names = {}
+  local names = { opts.from and "deploy" or nil }
   for _, source in ipairs(sources.all) do
     for _, item in ipairs(opts[source.option] or {}) do
       if not (how and how.in_time and source.is_in_time) or source.is_in_time(item, opts) then

@@ -17,6 +17,7 @@ local sources = require "sim.nemesis.sources"
 ---@field initial_value any what each register starts as; only `check` sets this
 ---@field args string[] the arguments of the node
 ---@field mix sim.Mixed[]?
+---@field from string[]? the old script and its arguments, or only its parameters
 ---@field nodes string[] the ids of the nodes
 ---@field client_nodes string[] the nodes that get the workload's requests
 ---@field skips_reloads true? an internal setting for sim.diagnosis.reloads, without an option
@@ -90,6 +91,7 @@ local sources = require "sim.nemesis.sources"
 
 local description = {}
 
+local RECOVERY = 60 -- seconds in which the nodes must serve again after a deployment
 local OTHER_FIELDS = { "args", "program", "engine", "roles", "skips_reloads" }
 
 local options = {} -- by name
@@ -161,6 +163,9 @@ function description.new(values, given)
   if not fields.disk and restarts_scripts(fields) then
     fields.disk, values.disk, given.disk = true, true, true
   end
+  if fields.from and not (fields.recovery or fields.load) then -- a shrunk run lists its checks
+    fields.recovery = RECOVERY
+  end
   if fields.no_strict then
     fields.strict, values.strict, given.strict = false, nil, nil
   end
@@ -231,11 +236,12 @@ function description.command(opts)
     lists.append({}, opts.program.words))
 end
 
---- Returns the program's name and arguments, for use in titles.
+--- Returns the program's name and arguments, for use in titles. Those of --from follow them.
 ---@param opts sim.Description
 ---@return string
 function description.title(opts)
-  return table.concat({ opts.program.name, table.unpack(opts.args, opts.program.taken + 1) }, " ")
+  local words = { opts.program.name, table.unpack(opts.args, opts.program.taken + 1) }
+  return table.concat(words, " ") .. (opts.from and " from " .. table.concat(opts.from, " ") or "")
 end
 
 return description

@@ -4,6 +4,7 @@ local description = require "sim.options.description"
 local engines = require "sim.engines"
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
+local from = require "sim.options.from"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local locate = require "sim.options.locate"
@@ -127,8 +128,8 @@ function groups.all(opts)
   return list
 end
 
---- Returns a description for the main program and for each program of --mix, each as if that
---- program ran alone.
+--- Returns a description for the main program, for each program of --mix and for the script of
+--- --from, each as if that program ran alone.
 ---@param opts sim.Description
 ---@return sim.Description[]
 function groups.programs(opts)
@@ -136,6 +137,7 @@ function groups.programs(opts)
   for number in ipairs(opts.mix or {}) do
     list[#list + 1] = opts.program.mixed[number]
   end
+  list[#list + 1] = opts.from and from.old_alone(opts) or nil
   return list
 end
 

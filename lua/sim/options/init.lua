@@ -6,6 +6,7 @@ local description = require "sim.options.description"
 local engines = require "sim.engines"
 local failure = require "sim.base.failure"
 local file_latencies = require "sim.options.file_latencies"
+local from = require "sim.options.from"
 local graph = require "sim.graph"
 local groups = require "sim.options.groups"
 local layouts = require "sim.options.layout"
@@ -31,6 +32,7 @@ local options = {}
 ---@param opts sim.Description a description whose program has been located
 ---@return sim.Layout
 function options.check(opts)
+  from.check(opts)
   limits.check_named_nodes(opts)
   local layout = layouts.read(opts)
   limits.check(opts, layout)
@@ -116,10 +118,12 @@ local function resolve(opts, command, notes)
     ("--virtual-time and %s cannot be combined"):format(opts.live and "--live" or "--real-time"))
   local find = opts.mix and groups.locate or locate
   local located = find(opts, command, notes)
+  from.check(located)
   if not (opts.given.nodes or opts.given["node-count"] or opts.live) then
     located = with_nodes(located, command, notes)
   end
   lists.append(notes, { options.unread_arguments(located) })
+  lists.append(notes, { opts.from and options.unread_arguments(from.old_alone(located)) or nil })
   if located.engine.warning then
     table.insert(notes, "warning: " .. located.engine.warning)
   end
@@ -163,6 +167,9 @@ function options.resolve(opts, command)
   local resolved, why = failure.catch(resolve, opts, command or parser.RUN, notes)
   resolved = failure.need(resolved, why, failure.BAD_OPTIONS)
   check_modules(resolved, command or parser.RUN)
+  if resolved.from then
+    from.check_scripts(resolved)
+  end
   return resolved, notes
 end
 

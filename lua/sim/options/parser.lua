@@ -326,6 +326,9 @@ local function parse(args, command, commands)
       if option.takes and not text and not (rest[1] or "--"):find("^%-[%-%a]") then
         text = table.remove(rest, 1)
       end
+      while text and option.takes_parameters and (rest[1] or ""):find("^[%a_][%w_]*=") do
+        text = text .. " " .. kinds.quote(table.remove(rest, 1))
+      end
       take_option(opts, option, text, command)
     end
   end

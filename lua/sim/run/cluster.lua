@@ -47,6 +47,7 @@ end
 --   - command: the words that each node runs; limits: options of ./node and their values
 --   - group_of: by id, the group of each node of a mixed cluster, see sim.options.groups
 --   - command_of: returns the words that the nodes of such a group run
+--   - releases: the two scripts of a deployment, see sim.nemesis.deployment
 --   - lenient, is_large: see hearsay.world
 --   - spread: seconds over which the nodes start, each at a random time of its own; default 0.
 --     Without it, the timers of all nodes fire together, which distorts a script whose period

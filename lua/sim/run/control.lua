@@ -4,6 +4,7 @@
 
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
+local from = require "sim.options.from"
 local sources = require "sim.nemesis.sources"
 
 ---@class sim.Control
@@ -22,10 +23,13 @@ Control.__index = Control
 
 local control = {}
 
---- Returns the description of the same run without faults.
+--- Returns the description of the same run without faults, and without a deployment.
 ---@param opts sim.Description
 ---@return sim.Description
 function control.describe(opts)
+  if opts.from then -- it may have implied --recovery
+    opts = description.vary(from.last_alone(opts), { recovery = opts.recovery })
+  end
   return description.vary(opts, sources.none({ ["nemesis-interval"] = false }))
 end
 

@@ -6,6 +6,7 @@ local challenges = require "sim.options.challenges"
 local checkers = require "sim.checkers"
 local convergence = require "sim.checkers.convergence"
 local decide = require "sim.verdict.decide"
+local deployment = require "sim.nemesis.deployment"
 local description = require "sim.options.description"
 local detect = require "sim.verdict.detect"
 local detect_timing = require "sim.verdict.detect.timing"
@@ -176,7 +177,10 @@ end
 -- The results and the details of all checkers.
 local function check(run, checked)
   return run_checkers(run, {
-    availability = operations.availability,
+    availability = function(history, options)
+      return operations.availability(options.from and options.availability
+        and deployment.without_redirected(history, run.faults) or history, options)
+    end,
     workload = checked and function() return checked.result, checked.details end
       or workload_checker(run),
     stats = function(history) return operations.check(history, run.has_recovered) end,

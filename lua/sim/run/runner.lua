@@ -19,6 +19,7 @@ local due_times = require "sim.run.settling.due_times"
 local exit_warnings = require "sim.run.exit_warnings"
 local extension = require "sim.base.extension"
 local failure = require "sim.base.failure"
+local from = require "sim.options.from"
 local groups = require "sim.options.groups"
 local leniencies = require "sim.run.leniencies"
 local finding = require "sim.verdict.finding"
@@ -103,6 +104,10 @@ local function make_history(run)
   local stop_census = census.start(run)
   local message = why_failed(run_load, run, nemesis)
   nemesis.stop()
+  if nemesis.deployment then
+    message = message or why_failed(nemesis.deployment.complete, nemesis.deployment, run)
+    nemesis.deployment:stop()
+  end
   for _, path in ipairs(sorted.keys(nemesis.mistakes)) do
     warnings.add(run.warnings, "fault mistakes", path, nil, nemesis.mistakes[path])
   end
@@ -220,8 +225,10 @@ local function new_cluster(opts, folder, layout, log, on_world)
   local engine = opts.engine
   local is_beyond_maelstrom = not engine.is_simulated or opts.recovery ~= nil
     or not is_maelstroms(opts)
+  local releases = opts.from and from.releases(opts)
   return clusters.new(setmetatable({
-    command = node_command(opts, folder), limits = opts.program.limits, group_of = layout.group_of,
+    command = releases and releases.rollback.command or node_command(opts, folder),
+    releases = releases, limits = opts.program.limits, group_of = layout.group_of,
     command_of = function(group) return node_command(group.opts, folder) end,
     head_of_line = opts.head_of_line and not layout.has_uneven_links, is_large = layout.is_large,
     spread = math.min(engine.start_time * #opts.nodes, STARTING_ALL),

@@ -2,6 +2,8 @@
 --- and the command that repeats it.
 
 local accounts = require "sim.show.account"
+local deployment = require "sim.shrink.deployment"
+local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
 local header = require "sim.show.header"
 local items_of = require "sim.show.account.items"
@@ -66,7 +68,11 @@ end
 ---@param found sim.Shrunk
 ---@return string
 local function reason_of(found)
-  if found.account.policy == "hearsay" then -- Maelstrom does not have these rules
+  if found.deployment then
+    local has_others = found.deployment.cause == "script" or found["failing-seeds"] == 1
+      or lists.find(found.causes, function(name) return not faults.traits(name).is_step end)
+    return deployment.describe(found.deployment) .. (has_others and " " .. cause_of(found) or "")
+  elseif found.account.policy == "hearsay" then -- Maelstrom does not have these rules
     return cause_of(found)
   elseif found.faults == 0 and found.maelstrom and not found.swallowed then
     return "This needs no faults, and can also happen under Maelstrom."

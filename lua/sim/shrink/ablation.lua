@@ -3,6 +3,7 @@
 -- Taking a fault away shifts the timing of all that follows, so one run that passes proves nothing.
 -- A fault counts as a cause only if the run passes without it for several seeds.
 
+local deployment = require "sim.shrink.deployment"
 local json = require "hearsay.json"
 local reach = require "sim.diagnosis.reach"
 local scenario = require "sim.shrink.scenario"
@@ -34,6 +35,17 @@ local function with_true_times(trials)
   return trials.best
 end
 
+-- Returns the scenarios without a kind of fault. Without its deployment, a run has either script.
+---@param whole sim.Scenario
+---@param name string
+---@return sim.Scenario[]
+local function variants_without(whole, name)
+  if name == "deploy" then
+    return deployment.alternatives(whole)
+  end
+  return { scenario.without(whole, { name }) }
+end
+
 --- Finds the kinds of faults that the failure needs, by running the best scenario without each kind
 --- in turn. If such a run still fails, it becomes the best scenario and this returns nil, so that
 --- the caller shrinks further.
@@ -44,12 +56,15 @@ function ablation.find(trials)
   local found, seeds = json.array(), is_cheap and SEEDS or FEW_SEEDS
   local timed = with_true_times(trials)
   for _, name in ipairs(reach.kinds(trials.run)) do
-    local is_kept, has_passed =
-      trials:try_seeds(scenario.without(trials.best, { name }), seeds, true)
-    if is_kept or timed ~= trials.best and trials:try(scenario.without(timed, { name })) then
-      return nil
+    local is_needed, timed_variants = true, variants_without(timed, name)
+    for at, variant in ipairs(variants_without(trials.best, name)) do
+      local is_kept, has_passed = trials:try_seeds(variant, seeds, true)
+      if is_kept or timed ~= trials.best and trials:try(timed_variants[at]) then
+        return nil
+      end
+      is_needed = is_needed and has_passed
     end
-    found[#found + 1] = has_passed and name or nil
+    found[#found + 1] = is_needed and name or nil
   end
   if trials.best.opts.given["no-head-of-line"] and trials:try_seeds(
     scenario.with_options(trials.best, { ["no-head-of-line"] = false }), seeds) then

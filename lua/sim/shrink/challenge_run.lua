@@ -55,7 +55,7 @@ end
 ---@return sim.ChallengeFailure?
 function challenge_run.find(trials, is_beyond_maelstrom, given)
   local shrunk = trials.run
-  local task = shrunk.opts.engine.is_script and not shrunk.opts.mix
+  local task = shrunk.opts.engine.is_script and not (shrunk.opts.mix or shrunk.opts.from)
     and (shrunk.faults[1] or is_beyond_maelstrom)
     and task_of(shrunk.workload, given["node-count"] == "1")
   if not task then

@@ -4,6 +4,7 @@ local ablation = require "sim.shrink.ablation"
 local accounts = require "sim.show.account"
 local cells = require "sim.verdict.cells"
 local challenge_run = require "sim.shrink.challenge_run"
+local deployment = require "sim.shrink.deployment"
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
 local follow_up = require "sim.run.follow_up"
@@ -47,6 +48,7 @@ local verdicts = require "sim.show.verdict"
 ---@field causes string[] the kinds of faults without which the run passes
 ---@field suspects sim.Suspect[] the suspected causes, for the list of tested faults that `explore`
 ---   prints
+---@field deployment sim.DeploymentRole? set if the first run had --from
 ---@field cause-seeds integer how many seeds passed without each cause
 ---@field failing-seeds integer? how many of those seeds fail with all faults
 ---@field maelstrom boolean whether Maelstrom could produce it
@@ -200,10 +202,12 @@ function shrinker.run(opts, limits, shown)
   end)
   machine.deadline(limits.deadline)
   machine.keep_code(true)
-  local fails, is_rejected
+  local fails, is_rejected, role
   local found, why, status = failure.catch(function()
     fails, is_rejected = begin(trials, opts)
-    return fails and shrink(trials, limits)
+    local causes = fails and shrink(trials, limits)
+    role = causes and opts.from and deployment.role(trials, opts, causes.causes)
+    return causes
   end)
   if opts.engine.is_script and limits.deadline then -- building the story takes a few short runs
     machine.deadline(math.max(limits.deadline, machine.now() + STORY_SECONDS))
@@ -253,6 +257,7 @@ function shrinker.run(opts, limits, shown)
     suspects = challenge and not challenge["has-faults"] and json.array()
       or cells.suspects(run, found.seeds > 0 and found.causes or nil),
     ["in-challenge"] = challenge,
+    deployment = role or opts.from and deployment.role(trials, opts, {}) or nil,
     maelstrom = run.policy == "maelstrom" and #found.beyond == 0,
     swallowed = swallowed and swallowed.text,
     needs = found.beyond, parting = parting, unfinished = why and true or nil,

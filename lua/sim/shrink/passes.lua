@@ -88,6 +88,7 @@ local IF = {
   faults = function(state) return state.trials.run.faults[1] end,
   many_faults = function(state) return #state.trials.run.faults > FEW_FAULTS end,
   leader = function(state) return leader.is_named(state.first, state.first.faults) end,
+  deployment = function(state) return state.first.from end,
   servers = function(state) return state.first.engine.server end,
   -- For real servers, retries with other seeds hardly ever help, and each trial takes seconds.
   retries_pay = function(state) return not state.first.engine.server end,
@@ -152,7 +153,10 @@ local function rule_out_one_node(trials)
       return scenario.with(request, { worker = 0 })
     end)
   end
-  if trials.run.faults[1] and #trials.run.opts.nodes > 1 and trials:count_failing(alone, 1) > 0 then
+  local has_faults = lists.find(trials.run.faults, function(window)
+    return not window.is_of_rollout
+  end)
+  if has_faults and #trials.run.opts.nodes > 1 and trials:count_failing(alone, 1) > 0 then
     trials.min_nodes = 2
   end
 end
@@ -183,7 +187,7 @@ end
 local function without_options(state)
   local trials = state.trials
   reduce.options(trials, lists.filter(OPTIONAL, function(name) return may_go(state, name) end),
-    state.limits.args)
+    trials.best.opts.from and trials.best.opts.args or state.limits.args) -- both scripts have them
   -- --may-refuse must stay as long as --recovery does. Otherwise a follower that refuses requests
   -- would be reported as stuck.
   if not trials.best.opts.recovery and may_go(state, "may-refuse") then
@@ -273,6 +277,7 @@ local CHEAP = all {
   when(IF.servers, { step(focus.on_witness), step(focus.on_fault), renew_budget }),
   when(IF.long_generated_load, { step(reduce.load_end) }),
   write_load,
+  when(IF.deployment, { without_recovery }), -- --from implies --recovery until the load is listed
   when(IF.read_back, { step(reduce.reads) }),
   step(reduce.faults, 1, 0.1),
   step(reduce.load, 1, 0.2),

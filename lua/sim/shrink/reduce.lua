@@ -445,7 +445,9 @@ function reduce.span(trials)
   end
   local last_us = 0
   for _, window in ipairs(trials.run.faults) do
-    last_us = math.max(last_us, window.to_us - 1)
+    if not (window.is_of_rollout and trials.best.faults) then -- that follows the load
+      last_us = math.max(last_us, window.to_us - 1)
+    end
   end
   for _, request in ipairs(scenario.load_of(trials.run)) do
     last_us = math.max(last_us, request.time_us)

@@ -2,6 +2,7 @@
 --
 -- Its budget counts runs and messages, so the result is the same on every machine.
 
+local deployment = require "sim.nemesis.deployment"
 local failure = require "sim.base.failure"
 local finding = require "sim.verdict.finding"
 local interrupts = require "sim.base.interrupts"
@@ -151,6 +152,10 @@ end
 ---@return boolean has_passed # true if the run showed no bug at all
 function Trials:try(candidate, needs_proof)
   local opts = scenario.describe(candidate)
+  if opts.from and not deployment.is_listed(opts.faults)
+    and deployment.is_listed(self.best and self.best.faults or {}) then
+    return false, false -- without any step it would get a whole rollout, and be no smaller
+  end
   local max_wait = not needs_proof and self.run and max_wait_after(self.run) or nil
   local line = table.concat(printer.words(opts), "\0")
   local brief_line = line .. "\0brief"

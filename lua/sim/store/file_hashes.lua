@@ -4,6 +4,7 @@
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
+local from = require "sim.options.from"
 local graph = require "sim.graph"
 local groups = require "sim.options.groups"
 local scripts = require "sim.options.scripts"
@@ -76,6 +77,13 @@ function file_hashes.of_run(opts)
       if path and system.is_file(graph.path(path)) then
         texts[path] = system.read(graph.path(path))
       end
+    end
+  end
+  if opts.from then -- its modules may have the names of the new script's
+    local old = {}
+    add_script_files(from.old_alone(opts), old)
+    for name, text in pairs(old) do
+      texts["the old " .. name] = text
     end
   end
   for name, text in pairs(texts) do

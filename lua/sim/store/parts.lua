@@ -60,7 +60,7 @@ local function files_of(opts, given)
     lists.append(files, own[1] and own or { one.program.words[1] })
   end
   for _, name in ipairs(sorted.keys(given)) do
-    if name ~= "bin" and name ~= "mix" then
+    if name ~= "bin" and name ~= "mix" and name ~= "from" then
       lists.append(files, lists.matches(tostring(given[name]), "[^,]+%.lua"))
     end
   end

@@ -108,8 +108,11 @@ end
 ---@param run sim.Run
 ---@return sim.Aftermath
 function cells.aftermath(run)
-  local first, end_us = run.faults[1], 0
-  for _, window in ipairs(run.faults) do
+  local tested = lists.filter(run.faults, function(window) -- every run has the deployment
+    return not faults.traits(window.fault).is_step
+  end)
+  local first, end_us = tested[1], 0
+  for _, window in ipairs(tested) do
     end_us = math.max(end_us, window.to_us or math.maxinteger)
   end
   local later = lists.filter(run.history, function(op) return op.invoke_us >= end_us end)

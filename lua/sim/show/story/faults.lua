@@ -98,6 +98,23 @@ local function add_outage(run, window, end_us, add)
   return true
 end
 
+-- Adds a step of a deployment. Another fault may hold its nodes down for longer.
+---@param run sim.Run
+---@param window sim.Window
+---@param end_us number
+---@param add sim.Add
+local function add_step(run, window, end_us, add)
+  local ids, back = assert(window.silenced), back_after(run, window)
+  add(window.from_us, "fault", ("%s: %s %s"):format(window.fault, format.nodes(ids),
+    ids[2] and "stop" or "stops"))
+  if window.to_us <= end_us then
+    add(window.to_us, "fault", back[1]
+      and ("%s %s with %s"):format(format.nodes(back), back[2] and "start" or "starts",
+        window.script)
+      or window.text)
+  end
+end
+
 ---@param run sim.Run
 ---@param window sim.Window
 ---@param messages sim.Message[]
@@ -139,6 +156,8 @@ function fault_events.add_events(run, listed, end_us, add)
     local is_one_link = origin.others and #origin.nodes == 1 and #origin.others == 1
     if is_one_link and listed.journal.by_id[origin.caught] then
       single[#single + 1] = window
+    elseif faults.get(window.fault).is_step then
+      add_step(run, window, end_us, add)
     elseif not add_outage(run, window, end_us, add) then
       add_window(run, window, listed.between_servers, end_us, add)
     end
