@@ -28,7 +28,7 @@ local versions = require "hearsay.raft.guards.versions"
 ---@field setup raft.Setup Retries entries that failed because on_init had not finished.
 ---@field versions raft.Versions Upgrades the data for a script with a higher version.
 ---@field deployment raft.Deployment Lets one `apply` compute each entry.
----@field has_stop? true The host has announced that this server is about to stop.
+---@field stop_at? number When the host has announced that this server is about to stop.
 ---@field has_old_peer? true A survey has found a peer of release 0.19.0.
 ---@field private machine raft.Machine
 ---@field stranger? string Why this server must not join its peers. The text continues "this node".
@@ -183,7 +183,7 @@ function Guards:add_to_ack(ack)
     ack.fingerprint = self.deployment.own.fingerprint
     ack.script_version = self.machine.server.options.version
   end
-  ack.lacks, ack.is_stopping = self.deployment:lack(), self.has_stop
+  ack.lacks, ack.is_stopping = self.deployment:lack(), self:is_stopping() or nil
   ack.applied = ack.lacks and self.deployment:ability().applied
   ack.wants_vote = self.comparison:wants_vote() or nil
 end
@@ -196,12 +196,12 @@ end
 
 --- Notes that this server is about to stop.
 function Guards:note_stop()
-  self.has_stop = true
+  self.stop_at = node.now()
 end
 
 ---@return boolean
 function Guards:is_stopping()
-  return self.has_stop == true
+  return self.stop_at ~= nil
 end
 
 --- Whether this server waits for a deployment, and so neither applies changes nor serves.

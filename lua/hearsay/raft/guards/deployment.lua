@@ -20,7 +20,8 @@
 -- - A waiting leader hands over to a follower that serves, or that is at least not blocked.
 -- - A leader logs its own rules once it has applied its whole log, and all running servers have
 --   them. Until then a waiting leader appends nothing that could block a server.
--- - The last server with the rules in force sends the others its state before it stops.
+-- - The last server with the rules in force sends the others its state before it stops. If that
+--   takes long and it has a disk, it brings the state along when it returns with the new script.
 -- - A server that cannot apply its whole log stands for election only for a peer that can. As the
 --   leader it would commit changes that nobody can apply, where another leader may discard them.
 -- - A waiting follower gets each snapshot that shortens the leader's log, which bounds its own.

@@ -2,7 +2,11 @@
 -- and which waiting followers get its state. See hearsay.raft.guards.deployment.
 
 local fingerprint = require "hearsay.raft.fingerprint"
+local node = require "hearsay"
 
+-- Election timeouts for which a durable server that stops hands out its state. Nobody serves
+-- meanwhile, and a large state is back sooner if that server restarts.
+local PATIENCE = 2
 -- How close a server is to serving, by what it lacks.
 local RANKS = { state = 0, switch = 1, nothing = 2 }
 
@@ -57,12 +61,13 @@ local function ranks(replication)
   return best, worst
 end
 
--- Whether the leader is about to stop, and is the last running server that serves.
+-- Whether the leader should hand out its state, as it stops, and no other one serves.
 ---@param deployment raft.Deployment
 ---@return boolean
 local function is_last(deployment)
-  return deployment.guards:is_stopping() and not deployment.is_waiting
-    and ranks(deployment.server.replication) < RANKS.nothing
+  local server, stop_at = deployment.server, deployment.guards.stop_at
+  return stop_at ~= nil and not deployment.is_waiting and ranks(server.replication) < RANKS.nothing
+    and (node.now() < stop_at + PATIENCE * server.timing.election_timeout or not server.log.journal)
 end
 
 --- Whether a follower is closer to serving than the leader.
@@ -73,7 +78,7 @@ function rollout.has_better(deployment)
 end
 
 --- Whether the leader may hand over to a follower. It takes one of those that are closest to
---- serving. The last server that serves leads until it stops, and until all others have its state.
+--- serving. The last server that serves leads until it stops, and has handed out its state.
 ---@param deployment raft.Deployment
 ---@param peer raft.Peer
 ---@return boolean
@@ -82,7 +87,8 @@ function rollout.may_succeed(deployment, peer)
   if peer.is_stopping or RANKS[peer.lacks or "nothing"] < best then
     return false
   end
-  return deployment.is_waiting or not peer.lacks or is_last(deployment) and worst > RANKS.state
+  return deployment.is_waiting or not peer.lacks
+    or deployment.guards:is_stopping() and (worst > RANKS.state or not is_last(deployment))
 end
 
 -- Returns the index that a waiting follower's snapshot should reach.

@@ -9,9 +9,12 @@ local INIT = '{"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,"node_id"
   .. '"node_ids":["n0"]}}\n'
 local STEP = 20 -- values that a start adds; enough for a snapshot
 
--- Keeps the node's input open until it has answered.
-local RUN = [[: >out; (cat; for i in $(seq 600); do grep -q '"in_reply_to":2' out && break; ]]
-  .. "sleep 0.1; done) | ./node --data data forgetful.lua >out; tail -n 1 out; rm out forgetful.lua"
+local STOP = '{"src":"live","dest":"n0","body":{"type":"live_stop","msg_id":3}}'
+
+-- Keeps the node's input open until it has answered, and then stops it as a host does.
+local RUN = [[await() { for i in $(seq 600); do grep -q "\"in_reply_to\":$1" out && break; ]]
+  .. ("sleep 0.1; done; }; : >out; (cat; await 2; echo '%s'; await 3) | "):format(STOP)
+  .. [[./node --data data forgetful.lua >out; grep '"in_reply_to":2' out; rm out forgetful.lua]]
 
 local rescue = {}
 

@@ -252,6 +252,16 @@ describe("a Raft leader that serves", function()
     assert.equal("n1", successor(host))
   end)
 
+  it("gives that up after a second if it has a disk", function()
+    for has_no_disk, expected in pairs({ [false] = { "n1" }, [true] = {} }) do
+      local host = leader("a", { names("a"), entry(1, 1) }, { has_no_disk = has_no_disk })
+      serve(host, 0.1, BLOCKED, BLOCKED)
+      host:deliver("live", "live_stop", {})
+      serve(host, 1.2, BLOCKED, BLOCKED)
+      assert.same(expected, { successor(host) })
+    end
+  end)
+
   it("hands over to a follower that serves, and otherwise only when it stops", function()
     local host = busy()
     serve(host, 0.1, BLOCKED, OLD)

@@ -18,8 +18,8 @@ end
 -- the `earlier` host whose disk it takes.
 function scripts.start(name, setup)
   setup = setup or {}
-  local options = { durable = true, election = setup.election or 100, version = setup.version,
-    snapshot = setup.snapshot }
+  local options = { durable = not setup.has_no_disk, election = setup.election or 100,
+    version = setup.version, snapshot = setup.snapshot }
   return (bench.start(options, { count = setup.count,
     stored = setup.earlier and setup.earlier.disk.stored, before = function(host)
       host.rules, host.label = name, setup.label
