@@ -23,6 +23,7 @@ local overlap = require "sim.nemesis.overlap"
 
 ---@class sim.Deployment
 ---@field goal sim.StepName the direction of the latest step
+---@field was_blocked boolean? no node served until the rollout had run the other script once more
 ---@field private cluster table
 ---@field private releases sim.Releases
 ---@field private step_of table<string, sim.StepName> the latest step of each node
@@ -184,6 +185,7 @@ function Deployment:complete(run)
   end
   local id = self:blocked_nodes("outage")[1]
   if id then
+    self.was_blocked = true
     self.detour = self.goal == "deploy" and "rollback" or "deploy"
     self:await(run, function() self:take_step({ id }, SETTLING, roll) end)
   end

@@ -66,13 +66,14 @@ return {
     applies = function(run) return run.cluster.disks end,
     steps = require "sim.run.recovery.failed_disks" },
 
-  -- Each kind of operation of a user's workload succeeds once.
+  -- Each kind of operation of a user's workload succeeds once. A cluster that its deployment has
+  -- blocked until the end of the load gets some more load too.
   { name = "more load", phase = "history",
     applies = function(run)
-      local opts = run.opts
+      local opts, deployment = run.opts, run.cluster.deployment
       return opts.recovery and opts.rate > 0 and not opts.load and opts.engine.is_virtual
-        and extension.is_file(run.workload) and readiness.has_majority(run)
-        and not stats.check(run.history)["valid?"]
+        and readiness.has_majority(run) and (deployment and deployment.was_blocked
+          or extension.is_file(run.workload) and not stats.check(run.history)["valid?"])
     end,
     steps = require "sim.run.recovery.more_load" },
 

@@ -29,6 +29,20 @@ node.on("generate", function()
 end)
 ]]
 
+-- Hands out ids through Raft. `step` changes `apply`, and the version 1 cannot convert the state.
+local RAFT = [[
+local node, raft = require "hearsay", require "hearsay.raft"
+local settings, state = node.parameters({ step = 1, version = 0 }, ...), { last = 0 }
+local group = raft.start { version = settings.version > 0 and settings.version or nil,
+  upgrade = settings.version > 0 and function() assert(state.last == 0) end or nil,
+  save = function() return state end, load = function(saved) state = saved end,
+  apply = function()
+    state.last = state.last + settings.step
+    return { type = "generate_ok", id = state.last }
+  end }
+node.on("generate", function() return group:change({}) end)
+]]
+
 describe("--from", function()
   local sh = shell.open(teardown)
 
@@ -36,6 +50,7 @@ describe("--from", function()
     sh:write("old.lua", COUNTER)
     sh:write("converts.lua", CONVERTS)
     sh:write("forgets.lua", FORGETS)
+    sh:write("raft.lua", RAFT)
     sh:write("moved.lua", (COUNTER:gsub('key = "last"', 'key = "next"')))
   end)
 
@@ -75,7 +90,8 @@ describe("--from", function()
     assert.same({ old = "old.lua key=last", new = "old.lua key=next", cause = "change",
       ["needs-rollback"] = false }, found.deployment)
     local results, status = repeated(found.command)
-    assert.same({ 1, found["verdict-record"].headline }, { status, results["verdict-record"].headline })
+    assert.same({ 1, found["verdict-record"].headline },
+      { status, results["verdict-record"].headline })
   end)
 
   it("says that a failure needs the rollback, and leaves rollbacks out on request", function()
@@ -114,6 +130,30 @@ describe("--from", function()
     assert.same({ 1, "stuck" }, { status, results["verdict-record"].kind })
   end)
 
+  describe("with Raft", function()
+    local RUN = "test raft.lua %s --from step=1 version=0 --node-count 3 --rate 20 --time-limit 8 "
+
+    it("does not hold error 11 against a node that waits for the others", function()
+      local results, status = results_of(RUN:format("step=2") .. "--faults deploy:n0@1-1.5")
+      assert.matches('"invoke_us":7%d%d%d%d%d%d,"node":"n0","outcome":"fail"',
+        sh:read("store/latest/history.jsonl"))
+      assert.same({ 0, "VALID" }, { status, results["verdict-record"].mark })
+    end)
+
+    it("runs the old script once more if a crash has left entries for it", function()
+      local results = results_of(RUN:format("step=2")
+        .. "--faults deploy:n0@1-1.5,deploy:n1@3-3.5,kill:n2@5-5.5,deploy:n2@5-5.5")
+      assert.equal("VALID", results["verdict-record"].mark)
+      assert.matches("gets raft.lua step=1 version=0, deploy: n%d gets raft.lua step=2$",
+        table.concat(texts_of_faults(), ", "))
+    end)
+
+    it("fails a group that never serves again", function()
+      local results, status = results_of(RUN:format("version=1"))
+      assert.same({ 1, "stuck" }, { status, results["verdict-record"].kind })
+    end)
+  end)
+
   it("completes a deployment or a rollback after the load", function()
     local run = "test moved.lua --from old.lua --node-count 3 --time-limit 5 --faults "
     sim(run .. "deploy:n1@1-2")
@@ -150,7 +190,8 @@ describe("--from", function()
     assert.not_matches("differ", replayed.err)
     assert(os.remove(sh:path("a.lua")) and os.remove(sh:path("b.lua")))
     local checked, status = results_of("check store/latest")
-    assert.same({ 1, first["verdict-record"].headline }, { status, checked["verdict-record"].headline })
+    assert.same({ 1, first["verdict-record"].headline },
+      { status, checked["verdict-record"].headline })
     assert.equal(0, sim("report store/latest").status)
   end)
 
