@@ -17,7 +17,7 @@ for _, disk in ipairs({ true, false }) do
     local nodes = limits_lab.start({ "--max-memory", "4000000" }, lab.script([[
       local values = durable.keep("values", dict.new())
       on("set", function(body) values:set(body.key, body.key .. ("x"):rep(20000)) end)
-      on("move", function() values:set("k1", nil) values:set("moved", true) end)
+      on("move", function() values:set("k1", nil) values:set("moved", ("x"):rep(30000)) end)
       on("remove", function(body) values:set(body.key, nil) end)]]),
       { disk = disk, strict = false })
     local count, err = 0, nil
