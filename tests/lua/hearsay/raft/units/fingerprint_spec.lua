@@ -128,6 +128,21 @@ describe("a script's fingerprint changes with", function()
       "return { b = X }"))
   end)
 
+  it("a value of a module that it passes on, or of one that is in C", function()
+    assert.is_false(survives(with_apply('local m = require "module"', "return m"), "return { X }"))
+    local source = with_apply("local _, n = ...\npackage.searchers[3] = function(name)\n"
+      .. "return name == 'c' and print, 'c.so' end package.loaded.c = {}", "return n")
+    assert.is_false(are_alike({ ["main.lua"] = source, input = 1 },
+      { ["main.lua"] = source, input = 2 }))
+  end)
+
+  it("a string whose method it names, or a function that another one encloses", function()
+    assert.is_false(survives(with_apply("local s = 'X'", "return s.len")))
+    local nested = "local f = (function() return function() return X end\nend)()"
+    assert.is_false(survives(with_apply(nested, "return f()")))
+    assert.is_true(survives(with_apply("local _ = X\n" .. nested:gsub("X", "1"), "return f(op)")))
+  end)
+
   it("a method that it has given strings", function()
     local is_alike = survives(with_apply("function string.own() return X end", "return op:own()"))
     rawset(string, "own", nil)
@@ -147,6 +162,8 @@ describe("any edit changes the fingerprint of a script whose `apply` reaches", f
   for what, case in pairs({
     ["a coroutine"] = { "local c = coroutine.create(print)", "return c" },
     ["a closure of the library"] = { "local f = ('a'):gmatch('.')", "return f" },
+    ["a class of the library"] = { "local t = setmetatable({}, { __index = math.min })",
+      "return t" },
     ["an object of the library"] = { "local t = setmetatable({}, { __index = rawget })",
       "return t" },
     ["a kept dict"] = { DICT .. 'require("hearsay.durable.registry").shelves[d] = {}', "return d" },
@@ -179,7 +196,13 @@ describe("a script's fingerprint stays the same if it changes", function()
       "return t.a, op.t, op:t()" },
     ["a constant that it does not name"] = { "local N <const> = 0\nlocal M <const> = X",
       "return N" },
+    ["a comparison after a name that it uses"] = { "local n = 0 local _ = n < X", "return n" },
     ["an option of the group"] = { "group.commit = X", "return group" },
+    ["a module of the library"] = { NODE .. "node.id = X", "return node" },
+    ["a module that comes with the host"] = { "local m = { X } package.loaded.cjson = m",
+      "return m" },
+    ["a handler, beside a global of Lua"] = { "local _ = X _G.max = ('a'):gmatch('.')",
+      "return max" },
     ["the node's id"] = { NODE .. "node.id = X", "return node.id, node.log" },
     ["the library"] = { NODE .. "node.f = ({ math.min, math.max })[X]", "return node.f" },
     ["a handler, beside a state that is nil"] = { "local n local _ = X", "n = op return n" },

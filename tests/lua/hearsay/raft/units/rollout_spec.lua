@@ -90,6 +90,12 @@ describe("a Raft leader logs its rules", function()
     assert.matches("a majority, have the same script", host.not_serving)
   end)
 
+  it("although its script has the name of the one in force", function()
+    local host = leader("b", nil, { label = "a.lua" })
+    serve(host, 0.3, READY, READY)
+    assert.equal("a.lua a.lua", logged(host))
+  end)
+
   it("invariant 17: with its version, if that is higher", function()
     local host = leader("b", nil, { version = 2 })
     serve(host, 0.3, READY, READY)
@@ -168,7 +174,8 @@ describe("a waiting Raft leader", function()
   it("hands over to the follower that is closest to serving, if that is closer", function()
     local blocked = { names("a"), entry(1, 1) }
     for _, case in ipairs({ { "n2", nil, READY, OLD }, { "n2", blocked, READY, OLD },
-      { "n2", blocked, BLOCKED, READY }, { "n2", blocked, STOPPING, READY },
+      { "n1", nil, OLD, READY }, { "n2", blocked, BLOCKED, READY },
+      { "n2", blocked, STOPPING, READY },
       { nil, blocked, BLOCKED, STOPPING }, { nil, nil, READY, OTHER } }) do
       local host = leader("b", case[2])
       serve(host, 0.3, case[3], case[4])
@@ -184,6 +191,18 @@ describe("a waiting Raft leader", function()
     assert.is_nil(successor(host))
     serve(host, 0.2, READY, OLD)
     assert.equal("n2", successor(host))
+  end)
+
+  it("keeps a state that other rules have computed to itself", function()
+    for _, stops in ipairs({ false, true }) do
+      local host = leader("b", { { 1, false }, names("a") })
+      local ack = { fingerprint = "a", lacks = "state", applied = 1 }
+      if stops then
+        host:deliver("live", "live_stop", {})
+      end
+      serve(host, 0.2, ack, ack)
+      assert.equal(0, host.server.machine.wanted)
+    end
   end)
 
   it("hands over to any follower when it stops, and offers no state", function()
@@ -233,6 +252,7 @@ describe("a Raft leader that serves", function()
   it("gives its state to a follower that has the script in force, and lacks only that", function()
     local host = leader("b", { names("a"), names("b"), entry(1, 1) })
     assert.same({ false, false }, offers(host, READY, { lacks = "state", applied = 1 }))
+    assert.same({ false, false }, offers(host, { fingerprint = "a", lacks = "state", applied = 1 }))
     host.server.machine.reader = true
     assert.same({ false, false }, offers(host, READY, BLOCKED))
     assert.equal(0, host.server.machine.wanted)
@@ -245,11 +265,22 @@ describe("a Raft leader that serves", function()
     serve(host, 0.1, BLOCKED, BLOCKED)
     host.server.machine.schedule:set("due", 0, "7")
     host:deliver("live", "live_stop", {})
-    assert.same({ 4, 4 }, offers(host, BLOCKED, BLOCKED))
+    assert.same({ 4, 4 }, { serve(host, 0.2, BLOCKED, BLOCKED)[1].offer,
+      host.server.replication.peers[2].offer })
     assert.same({ { false, 4 }, "-" },
       { offers(host, whole, BLOCKED), logged(host), successor(host) })
+    serve(host, 0.1, BLOCKED, whole)
+    assert.is_nil(successor(host))
     serve(host, 0.2, whole, whole)
     assert.equal("n1", successor(host))
+  end)
+
+  it("gives the state of a snapshot that it has loaded", function()
+    local earlier = scripts.start("b")
+    scripts.install(earlier, 5, "b")
+    local host = leader("b", {}, { earlier = earlier })
+    assert.equal(5, host.server.machine.guards.deployment.since)
+    assert.same({ 5, false }, offers(host, BLOCKED, BLOCKED))
   end)
 
   it("gives that up after a second if it has a disk", function()
@@ -271,6 +302,8 @@ describe("a Raft leader that serves", function()
     host.server.machine.guards.verdict.is_outvoted = true
     serve(host, 0.3, READY, READY)
     assert.is_nil(successor(host))
+    serve(host, 2.2, READY, OLD)
+    assert.equal("n2", successor(host))
   end)
 
   it("leaves waiting followers out of a comparison", function()
