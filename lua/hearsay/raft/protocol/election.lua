@@ -30,7 +30,7 @@ function election.start(server, guards)
     guards = guards,
     heard_at = -math.huge, -- when a leader was heard
     handed_term = false, -- the term that it has last begun for a handover
-    led_term = false, -- the last term in which it has led, since its start
+    led_term = 0, -- the last term in which it has led, since its start
     deadline = 0, -- when this server stands for election
   }, Election)
   messages.on("raft_vote", function(id, body) return self:on_vote(id, body) end)

@@ -105,16 +105,16 @@ local function is_dispensable(server)
   return is_relieved and background.is_idle(server.replication ~= nil)
 end
 
--- Drops the entries that this server has appended as the leader of the current term, and could not
--- commit before it lost its majority. The next script could not apply them. That is as safe as a
--- crash before their sync: only this server has counted its copy, and its term is over.
+-- Drops the entries that this server has appended as the leader, and could not commit before it
+-- lost its majority. The next script could not apply them. That is as safe as a crash before their
+-- sync, provided that it has followed no later leader: then nobody else has counted its copy.
 ---@param server raft.Server
 local function drop_own_tail(server)
-  local log, last = server.log, server.log:last()
-  if server.replication or server.election.led_term ~= server.term then
+  local log, last, term = server.log, server.log:last(), server.election.led_term
+  if server.replication or term <= (server.follower.term or 0) then
     return
   end
-  while last > server.commit and log:term_at(last) == server.term do
+  while last > server.commit and log:term_at(last) == term do
     last = last - 1
   end
   if last < log:last() then

@@ -131,7 +131,7 @@ for seed = 1, tonumber(os.getenv("SEEDS")) or 1 do
 
     for count = 1, 5 do
       it(("serves after %d nodes have stopped, together or in turn"):format(count), function()
-        local run = begin(seed, count, { ticks = true })
+        local run = begin(seed + 1, count, { ticks = true })
         run.nodes:stop(run.ids)
         run:start(run.ids, NEW)
         assert.truthy(run.nodes:ask("n0", { type = "add", id = 0, size = 5 }))

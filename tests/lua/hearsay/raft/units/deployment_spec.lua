@@ -287,6 +287,8 @@ describe("a Raft log in which release 0.19.0 has crashed", function()
     host:run(4)
     assert.same({ {}, 1 }, { host:take("raft_vote"), host:count("waits for the leader's state") })
     assert.matches("Run the script that crashed under release 0.19.0", host.not_serving)
+    send(host, {})
+    assert.same({ {}, true }, { host.list, waits(host) })
   end)
 
   it("gives way to the state of a leader that has committed an entry of its own", function()

@@ -88,6 +88,9 @@ describe("a script's fingerprint changes with", function()
     ["a function of Lua"] = { "local f = ({ math.min, math.max })[X]", "return f()" },
     ["a module of Lua"] = { "local t = ({ math, string })[X]", "return t" },
     ["a module of which it names a field"] = { "local t = ({ math, string })[X]", "return t.none" },
+    ["a field of a module with a metatable"] = {
+      NODE .. "setmetatable(node, {}).limit = X", "return node.limit" },
+    ["a number of which it names a field"] = { "local n = X", "return n.a" },
     ["a global"] = { "_G.limit = X", "return limit" },
     ["a field that it has given a module"] = { NODE .. "node.limit = X", "return node.limit" },
     ["a field that it has given the group"] = { "group.limit = X", "return group" },

@@ -333,11 +333,18 @@ describe("a Raft server that stops after it has lost its majority", function()
     end
   end)
 
-  it("keeps the entries that it has from a later leader", function()
+  it("also does so after an election that nobody has won", function()
+    local host = stopped(type)
+    host.server:see_term(3)
+    host:run(0.1)
+    assert.equal(2, host.server.log:last())
+  end)
+
+  it("keeps the entries that it has confirmed to a later leader", function()
     local host = stopped(type)
     function host.calls.pending() return 100 end
-    scripts.send(host, { entry(3, 2) }, { term = 3, commit = 1 })
+    scripts.send(host, {}, { term = 3, commit = 1 })
     host:run(0.1)
-    assert.equal(5, host.server.log:last())
+    assert.equal(4, host.server.log:last())
   end)
 end)
