@@ -10,9 +10,10 @@
 --- the entries of such commits. The committed offset of the key "format" is the format's version.
 
 local folder = require "hearsay.internal.folder"
-local host = require "hearsay.host"
 local log = require "hearsay.log"
 local text_parts = require "hearsay.internal.text_parts"
+
+local host = package.loaded["hearsay.host"] -- nil in `hearsay data`, which has no node
 
 local FORMAT, VOID = 1, "void"
 local READ_BYTES = 256 << 10
@@ -27,10 +28,19 @@ File.__index = File
 
 local file = {
   NAME = folder.STORE,
+  --- The key of the notes of hearsay.durable.names. No object has it, since a name cannot be empty.
+  NOTES = " notes",
   --- The max bytes of text in one entry. Escaping can double them, and the encoder takes twice
   --- --max-line.
-  PART_BYTES = math.min(64 << 10, host.max_line // 2),
+  PART_BYTES = math.min(64 << 10, host and host.max_line // 2 or math.huge),
 }
+
+--- Returns the key of a map's chunks. It has no space, since chunks are no pieces.
+---@param name string
+---@return string
+function file.chunks_key(name)
+  return name .. "/cells"
+end
 
 --- Returns the keys that have pieces, or have had some.
 ---@return string[]
@@ -62,18 +72,27 @@ local function find_last_commit(self)
   self.void[self.number] = self.void[self.number] or self.is_torn or nil
 end
 
+--- Reads the file from logs that are open, and changes nothing. Raises if its format is newer.
+---@param logs hearsay.log.log
+---@return hearsay.durable.file.File
+function file.read(logs)
+  if (logs:committed("format") or FORMAT) > FORMAT then
+    error(file.NAME .. " was written by a newer release of Hearsay. Install that release", 0)
+  end
+  local self = setmetatable({ logs = logs, number = 0, void = {} }, File)
+  find_last_commit(self)
+  return self
+end
+
 --- Opens the file, or makes it. Raises if it cannot be used.
 ---@return hearsay.durable.file.File
 function file.open()
   local logs, why = log.open(file.NAME, { gate = false })
   if not logs then
     error(why, 0)
-  elseif (logs:committed("format") or FORMAT) > FORMAT then
-    error(file.NAME .. " was written by a newer release of Hearsay. Install that release", 0)
   end
+  local self = file.read(logs)
   logs:commit("format", FORMAT)
-  local self = setmetatable({ logs = logs, number = 0, void = {} }, File)
-  find_last_commit(self)
   return self
 end
 
@@ -93,7 +112,9 @@ local function entries_of(self, key)
   return function()
     place = place + 1
     if not batch[place] then
-      host.next_slice()
+      if host then
+        host.next_slice()
+      end
       batch, place = self.logs:entries(key, from, nil, nil, READ_BYTES), 1
     end
     local found = batch[place]

@@ -1,10 +1,7 @@
---- The contents of logs from `log.new`, for hearsay.durable.keyed. A piece is a list of changes,
---- each with the offsets of one key and some of its entries:
----
----     [[key, start offset, committed offset or null, [[offset, value], ..]], ..]
----
---- Offsets only grow, and an entry never changes, so a change may repeat what earlier ones have.
+--- The contents of logs from `log.new`, for hearsay.durable.keyed. hearsay.durable.log_piece has
+--- the format of a piece.
 
+local apply_piece = require "hearsay.durable.log_piece"
 local host = require "hearsay.host"
 local json = require "hearsay.json"
 local keyed = require "hearsay.durable.keyed"
@@ -83,19 +80,6 @@ local function note_change(self, key, offset)
   changed[#changed + 1] = { key = key, from = offset or 0, below = (offset or -1) + 1 }
 end
 
----@param logs any
----@param change any[]
-local function apply(logs, change)
-  local key, start, committed, entries = table.unpack(change)
-  logs:retain(key, start)
-  if committed ~= json.null then
-    logs:commit(key, committed)
-  end
-  for _, entry in ipairs(entries) do
-    logs:insert(key, entry[1], entry[2])
-  end
-end
-
 -- Raises if the script seems to have replaced a log of log.open by this one.
 ---@param shelf hearsay.durable.shelf.Shelf
 local function refuse_separate_file(shelf)
@@ -116,8 +100,8 @@ function Contents:load(pieces)
       logs["hearsay.reset"](logs)
     end
     is_first = false
-    for _, change in ipairs(piece ~= keyed.START_OVER and json.decode(piece, false, true) or {}) do
-      apply(logs, change)
+    if piece ~= keyed.START_OVER then
+      apply_piece(logs, piece)
     end
   end
   if is_first then

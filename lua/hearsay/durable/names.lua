@@ -9,10 +9,8 @@ local json = require "hearsay.json"
 local lists = require "hearsay.internal.lists"
 local node = require "hearsay.core"
 local runs = require "hearsay.durable.runs"
-local shelves = require "hearsay.durable.shelf"
 
--- No object has this key, since a name cannot be empty.
-local NOTES = " notes"
+local NOTES = file.NOTES
 
 local UNCLAIMED = '%s has the object "%s", which this script does not keep. If you have renamed '
   .. 'it, give it that name again, or write durable.keep("NEW", object, { was = "%s" }). To '
@@ -83,7 +81,7 @@ end
 ---@param key string
 ---@param heir? hearsay.durable.shelf.Shelf
 local function remove(stored, name, key, heir)
-  local chunks = shelves.chunks_key(name)
+  local chunks = file.chunks_key(name)
   local note = { ends = { [key] = stored:next_offset(key), [chunks] = stored:next_offset(chunks) } }
   local pieces = stored:pieces(key, function()
     error(('"%s" in %s is damaged. Start it once under that name'):format(name, file.NAME), 0)

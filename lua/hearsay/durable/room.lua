@@ -6,9 +6,9 @@
 --- themselves at once, and writes only what is then live into a new file. That blocks the node, but
 --- it needs room for just one copy, whatever a crash or a burst has left in the old file.
 
+local file = require "hearsay.durable.file"
 local gate = require "hearsay.gate"
 local registry = require "hearsay.durable.registry"
-local shelves = require "hearsay.durable.shelf"
 
 local SMALL_BYTES = 4 << 10 -- an object of this size says little about the error of its estimate
 
@@ -26,7 +26,7 @@ end })
 ---@param shelf hearsay.durable.shelf.Shelf
 ---@return integer
 local function stored_bytes(shelf)
-  return gate.key_bytes(shelf.key) + gate.key_bytes(shelves.chunks_key(shelf.name))
+  return gate.key_bytes(shelf.key) + gate.key_bytes(file.chunks_key(shelf.name))
 end
 
 ---@param shelf hearsay.durable.shelf.Shelf

@@ -53,13 +53,6 @@ Shelf.__hearsay_data = false
 
 local shelf = {}
 
---- Returns the key of a map's chunks. It has no space, since chunks are no pieces.
----@param name string
----@return string
-function shelf.chunks_key(name)
-  return name .. "/cells"
-end
-
 ---@param name string
 ---@param was? string
 ---@return hearsay.durable.shelf.Shelf

@@ -26,7 +26,6 @@ local names = require "hearsay.durable.names"
 local node = require "hearsay.core"
 local registry = require "hearsay.durable.registry"
 local room = require "hearsay.durable.room"
-local shelves = require "hearsay.durable.shelf"
 
 ---@class hearsay.durable.store
 ---@field file hearsay.durable.file.File nil until the store is open
@@ -144,7 +143,7 @@ local function load_stored(shelf)
     return piece, offset
   end
   local source = { name = ('"%s" in %s'):format(shelf.name, file.NAME), pieces = counted,
-    logs = store.file.logs, chunks = shelves.chunks_key(shelf.name) }
+    logs = store.file.logs, chunks = file.chunks_key(shelf.name) }
   form:load(source)
   if lost == 0 and not source.is_cut_short then
     return

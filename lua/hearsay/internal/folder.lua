@@ -1,6 +1,6 @@
 --- Looks at the files in a node's folder, without loading any code of the store.
 
-local host = require "hearsay.host"
+local host = package.loaded["hearsay.host"] -- nil in `hearsay data`, which has no node
 
 local folder = { STORE = "hearsay.store" }
 

@@ -5,7 +5,9 @@
 
 local map_delta = require "hearsay.crdt.map.delta"
 local map_log = require "hearsay.crdt.map.log"
-local node = require "hearsay"
+
+-- `hearsay data` has no node. A map then measures time by os.time.
+local node = package.loaded.hearsay or { now = os.time, wall_time = os.time }
 
 -- A wall clock that is ahead or behind by at most this many seconds is not corrected. A slow
 -- message looks like a small clock error, and must not shorten a time to live.

@@ -15,7 +15,6 @@
 -- Entries keep their form, since other servers have the same ones. Those of version 2 have no
 -- session, and those of release 0.9.0 and earlier have no time.
 
-local flow = require "hearsay.flow"
 local json = require "hearsay.json"
 local text_parts = require "hearsay.internal.text_parts"
 
@@ -149,6 +148,7 @@ end
 ---@param log raft.Log
 ---@param text string the result of `replay`
 function log_migration.store_snapshot(log, text)
+  local flow = require "hearsay.flow" -- it needs a node, and `hearsay data` replays without one
   local draft = log.snapshots:begin(log.snapshot.index, log.snapshot.term, 0)
   while draft.size < #text do
     log.snapshots:add(text_parts.at(text, draft.size, flow.limit()))
