@@ -57,11 +57,29 @@ static struct logs *push_logs(lua_State *L, size_t bytes)
   return l;
 }
 
+/* Returns whether the logs are in a file that a node has opened. */
+static bool has_node(const struct logs *l)
+{
+  return l->disk != nullptr && l->disk->node != nullptr;
+}
+
+struct wal *log_push_reader(lua_State *L)
+{
+  struct logs *l = push_logs(L, sizeof(struct logs_on_disk));
+  l->disk = &((struct logs_on_disk *)l)->disk;
+  *l->disk = (struct durable){.log = l->log};
+  wal_init(&l->disk->wal, l->log, SLICE("the file"), SIZE_MAX, nullptr, nullptr);
+  wal_hold(&l->disk->wal);
+  return &l->disk->wal;
+}
+
 static void release(lua_State *L, struct logs *l)
 {
   collection_remove(&l->collection);
-  if (l->disk != nullptr)
+  if (has_node(l))
     durable_close(l->disk);
+  else if (l->disk != nullptr)
+    wal_close(&l->disk->wal);
   log_free(l->log);
   l->log = nullptr;
   state_charge(L, &l->charged, 0);
@@ -184,7 +202,7 @@ static int close_if_open(lua_State *L, struct error *e)
   struct logs *l = bind_check_self(L, LOG_TYPE);
   if (l->log == nullptr)
     return 0;
-  const int result = l->disk != nullptr ? gate_close_log(l->disk, e) : 0;
+  const int result = has_node(l) ? gate_close_log(l->disk, e) : 0;
   release(L, l);
   return result;
 }

@@ -29,7 +29,7 @@ local FORMS = {
   challenge = { "", "challenges/echo_1.lua --challenge 1 --seeds 1" },
   topology = { "ring", "stored/latest" }, check = { "stored/latest" }, report = { "stored/latest" },
   serve = { "stored" }, new = { "", "1", "policy" }, console = { "challenges/echo_1.lua" },
-  completion = { "bash" },
+  completion = { "bash" }, data = { "objects" },
 }
 
 -- Values by the name of an option, or else by its placeholder. Others take their first word.
@@ -138,7 +138,10 @@ require("sim.program.busted").run = function() return 0 end -- busted would end 
 try("test", words_of(LOSES .. " --no-report --store stored"))
 
 local name = arg[1]
-if name == "explore" or name == "compare" then
+if name == "data" then
+  system.run(("tar -xzf %s/tests/project/compatibility/releases/stored/c4dcd62c2-disks.tar.gz")
+    :format(require("hearsay.bundle").root))
+elseif name == "explore" or name == "compare" then
   local output = {}
   try(name, words_of(LOSES .. " --seeds 1 --json"), false, output)
   system.write(name .. ".json", table.concat(output))

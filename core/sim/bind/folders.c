@@ -2,6 +2,7 @@
  * them, and a shell for each would take longer than a short run does. */
 #include "sim/bind/modules.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <limits.h>
 #include <sys/stat.h>
@@ -80,12 +81,61 @@ static int is_writable(lua_State *L)
   return 1;
 }
 
+static int close_listing(lua_State *L)
+{
+  DIR **folder = lua_touserdata(L, 1);
+  if (*folder != nullptr)
+    (void)closedir(*folder);
+  *folder = nullptr;
+  return 0;
+}
+
+static const char *kind_of(DIR *folder, const char *name)
+{
+  struct stat found;
+  if (fstatat(dirfd(folder), name, &found, 0) != 0)
+    return "other";
+  if (S_ISDIR(found.st_mode))
+    return "folder";
+  return S_ISREG(found.st_mode) ? "file" : "other";
+}
+
+/*** Lists a folder. A link counts as its target.
+ * @tparam string path
+ * @return a table that maps each name to "file", "folder" or "other"; or as for `make` */
+static int list(lua_State *L)
+{
+  const char *path = luaL_checkstring(L, 1);
+  DIR **folder = (DIR **)lua_newuserdatauv(L, sizeof(DIR *), 0);
+  *folder = nullptr;
+  if (luaL_newmetatable(L, "hearsay.listing")) {
+    lua_pushcfunction(L, close_listing);
+    lua_setfield(L, -2, "__close");
+  }
+  lua_setmetatable(L, -2);
+  lua_toclose(L, -1);
+  *folder = opendir(path);
+  if (*folder == nullptr)
+    return luaL_fileresult(L, false, path);
+  lua_newtable(L);
+  for (;;) {
+    errno = 0;
+    const struct dirent *entry = readdir(*folder);
+    if (entry == nullptr)
+      return errno == 0 ? 1 : luaL_fileresult(L, false, path);
+    if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0) {
+      lua_pushstring(L, kind_of(*folder, entry->d_name));
+      lua_setfield(L, -2, entry->d_name);
+    }
+  }
+}
+
 int bind_folders(lua_State *L)
 {
   static const luaL_Reg functions[] = {{"current", current},     {"is_writable", is_writable},
-                                       {"make", make},           {"make_all", make_all},
-                                       {"make_link", make_link}, {"read_link", read_link},
-                                       {nullptr, nullptr}};
+                                       {"list", list},           {"make", make},
+                                       {"make_all", make_all},   {"make_link", make_link},
+                                       {"read_link", read_link}, {nullptr, nullptr}};
   luaL_newlib(L, functions);
   return 1;
 }

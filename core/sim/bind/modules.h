@@ -13,6 +13,7 @@ int bind_images(lua_State *L);        /* hearsay.images: temporary files that al
 int bind_inputs(lua_State *L);        /* hearsay.inputs: the files that runs have read */
 int bind_journal(lua_State *L);       /* hearsay.journal: the messages of a run, for its page */
 int bind_machine(lua_State *L);       /* hearsay.machine: files, time and threads */
+int bind_stored(lua_State *L);        /* hearsay.stored: reads the logs of folders and backups */
 int bind_tracer(lua_State *L); /* hearsay.tracer: the fields of a journal that carry values */
 int bind_world(lua_State *L);  /* hearsay.world: the simulated cluster */
 

@@ -90,7 +90,7 @@ function help.overview()
   for _, way in ipairs(commands.ways or {}) do
     usage.row(out, way[1], way[2], WAY)
   end
-  out[#out + 1] = "\nCommands:"
+  out[#out + 1] = commands.ways and "Commands:" or "\nCommands:" -- to fit into 24 rows
   for _, name in ipairs(commands.names) do
     usage.row(out, "  " .. name, commands.find(name).summary, COMMAND)
   end

@@ -55,7 +55,7 @@ local commands = {
 --- The names, in the order of the help.
 commands.names = {
   "test", "new", "console", "challenge", "watch", "explore", "shrink", "replay", "compare",
-  "topology", "check", "report", "serve", "completion",
+  "topology", "check", "report", "serve", "data", "completion",
 }
 
 --- The topic of the manual that explains each command.
@@ -63,7 +63,7 @@ commands.topics = {
   test = "results", new = "challenges", challenge = "challenges", watch = "gossip",
   explore = "exploring", shrink = "exploring", replay = "exploring", compare = "experiments",
   topology = "gossip", check = "results", report = "results", serve = "results",
-  completion = "install", console = "testing",
+  completion = "install", console = "testing", data = "operations",
 }
 
 --- The options that `COMMAND --help` shows, for the commands that have many.
