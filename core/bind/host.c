@@ -12,6 +12,7 @@
 #include "node/disk/recovery.h"
 #include "node/inspect/contents.h"
 #include "node/intake.h"
+#include "node/main_part.h"
 #include "node/message.h"
 #include "node/node.h"
 #include "node/tasks/handover.h"
@@ -440,6 +441,7 @@ int bind_host(lua_State *L)
                                        {"set_role", set_role},
                                        {"shortages", shortages},
                                        {"spawn_next", spawn_next},
+                                       {"take_main_part", main_part_take},
                                        {"upvalue", upvalue},
                                        {"will_retry", will_retry},
                                        {nullptr, nullptr}};

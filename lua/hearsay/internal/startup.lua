@@ -24,8 +24,16 @@ local PART = "on_init" -- the name under which the start reports the node's heal
 
 local running = coroutine.running
 
+--- What the main part has read, and which calls it has deferred: see core/node/main_part.h.
+---@class hearsay.internal.MainPart
+---@field variables? table<string, true>
+---@field files? table<string, true>
+---@field has_stream? true
+---@field calls? any[][]
+
 ---@class hearsay.internal.startup
----@field at_init function[] run as soon as the node has its id, and must not wait
+---@field at_init fun(main_part: hearsay.internal.MainPart)[] run as soon as the node has its id,
+---   and must not wait
 ---@field loads function[] load the objects of durable.keep
 ---@field on_init function[] the functions of node.on_init
 ---@field takes_topology fun(): boolean hearsay.dispatch sets this, since it has the handlers
@@ -311,8 +319,9 @@ function startup.init(msg)
   host.set_id(cluster.id, place - 1, #cluster.ids, cluster.ids)
   startup.has_id = true
   local _ <close> = guard -- a lack of memory may end the start before it has begun
+  local main_part = host.take_main_part()
   for _, fn in ipairs(startup.at_init) do
-    fn()
+    fn(main_part)
   end
   watch.begin_messages(place)
   pcall(warn_of_arguments)

@@ -5,6 +5,9 @@ local host = require "hearsay.host"
 local lua_tokens = require "hearsay.internal.lua_tokens"
 
 local DEPTH = { ["function"] = 1, ["if"] = 1, ["do"] = 1, ["end"] = -1 }
+local BRACKETS = { ["("] = 1, ["["] = 1, ["{"] = 1, [")"] = -1, ["]"] = -1, ["}"] = -1 }
+-- A name follows each of these within a list of targets.
+local BEFORE_NAME = { ["."] = true, [":"] = true, [","] = true }
 -- The value of a constant ends before one of these, if not earlier.
 local STATEMENTS = { ["local"] = true, ["function"] = true, ["return"] = true }
 
@@ -19,6 +22,9 @@ local STATEMENTS = { ["local"] = true, ["function"] = true, ["return"] = true }
 ---@class raft.FunctionCode
 ---@field text string The function's tokens, and those of the constants that it names.
 ---@field uses table<string, raft.Use>
+---@field active_uses table<string, raft.Use> The same, without those that only take a length.
+---@field targets table<string, true> The names with which the target of an assignment may begin.
+---@field words table<string, true> The texts of the strings that could be a name.
 ---@field methods table<string, true> The names that follow a colon.
 ---@field assigned table<string, true> The names that precede an equals sign.
 
@@ -49,14 +55,15 @@ function Code:file(name)
   return self.files[name]
 end
 
--- Returns the place of the `end` of the function that begins at a place.
+-- Returns the place of the token that closes a function or a bracket.
 ---@param tokens string[]
----@param first integer
+---@param first integer where it opens
+---@param steps table<string, integer> how each token changes the depth
 ---@return integer?
-local function end_of(tokens, first)
+local function end_of(tokens, first, steps)
   local depth = 0
   for at = first, #tokens do
-    depth = depth + (DEPTH[tokens[at]] or 0)
+    depth = depth + (steps[tokens[at]] or 0)
     if depth == 0 then
       return at
     end
@@ -71,7 +78,7 @@ local function function_tokens(file, info)
   local found
   for at, token in ipairs(file.tokens) do
     local last = token == "function" and file.lines[at] == info.linedefined
-      and end_of(file.tokens, at)
+      and end_of(file.tokens, at, DEPTH)
     if last and file.lines[last] == info.lastlinedefined then
       if found then
         return nil
@@ -110,26 +117,66 @@ local function requires_library(tokens, at)
     and table.concat(tokens, "", at + 1, at + 2):find("^%(?[\"']hearsay[.\"']") ~= nil
 end
 
+-- Whether the target of an assignment may begin at a place, as in `t[k].n, b = 1, 2`.
+---@param tokens string[]
+---@param first integer
+---@return boolean
+local function is_target(tokens, first)
+  local at = first + 1
+  while BEFORE_NAME[tokens[at]] or BRACKETS[tokens[at]] == 1 do
+    at = (BRACKETS[tokens[at]] and end_of(tokens, at, BRACKETS) or at + 1) + 1
+  end
+  return tokens[at] == "=" or tokens[first - 1] == "function"
+end
+
+-- Whether the name at a place only gives a length, as in `#state.rows`.
+---@param tokens string[]
+---@param first integer
+---@return boolean
+local function is_measured(tokens, first)
+  local at = first + 1
+  while tokens[at] == "." do
+    at = at + 2
+  end
+  return tokens[first - 1] == "#" and tokens[at] ~= ":" and tokens[at] ~= "("
+end
+
+---@param uses table<string, raft.Use>
+---@param tokens string[]
+---@param at integer the place of a name
+local function add_use(uses, tokens, at)
+  local name = tokens[at]
+  if tokens[at + 1] ~= "." then
+    uses[name] = true
+  elseif uses[name] ~= true then
+    uses[name] = uses[name] or {}
+    uses[name][tokens[at + 2]] = true
+  end
+end
+
 -- Finds the uses of names. It ignores scopes, so it may find too many, but never too few.
 ---@param tokens string[]
 ---@return raft.FunctionCode
 local function analyse(tokens)
-  local uses, methods, assigned = {}, {}, {}
+  local found = { text = "", uses = {}, active_uses = {}, targets = {}, words = {}, methods = {},
+    assigned = {} }
   for at, token in ipairs(tokens) do
-    local before, after = tokens[at - 1], tokens[at + 1]
-    if before == ":" then
-      methods[token] = true
-    elseif before ~= "." and not requires_library(tokens, at) then
-      assigned[token] = assigned[token] or after == "=" or nil
-      if after ~= "." then
-        uses[token] = true
-      elseif uses[token] ~= true then
-        uses[token] = uses[token] or {}
-        uses[token][tokens[at + 2]] = true
+    host.next_slice()
+    local before, word = tokens[at - 1], token:match("^[\"']([%w_]+).$")
+    if word then
+      found.words[word] = true
+    elseif before == ":" then
+      found.methods[token] = true
+    elseif token:find("^[%a_]") and before ~= "." and not requires_library(tokens, at) then
+      found.assigned[token] = found.assigned[token] or tokens[at + 1] == "=" or nil
+      found.targets[token] = found.targets[token] or is_target(tokens, at) or nil
+      add_use(found.uses, tokens, at)
+      if not is_measured(tokens, at) then
+        add_use(found.active_uses, tokens, at)
       end
     end
   end
-  return { text = "", uses = uses, methods = methods, assigned = assigned }
+  return found
 end
 
 --- Returns the code of a Lua function, or nil if its source is not known for sure.

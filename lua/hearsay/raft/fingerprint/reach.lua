@@ -25,10 +25,12 @@ local OF_RAFT = { options = true, commit = true } -- the fields that raft.start 
 ---@class raft.Reach
 ---@field hash integer
 ---@field is_in_doubt boolean The values may depend on more than the hash covers.
----@field used table<table|string, raft.Use> The script's tables that were reached, and the names of
----  the upvalues that hold no table.
+---@field used table<table|string, raft.Use> The tables that were reached, and the names of the
+---  upvalues that hold no table.
 ---@field unset table<string, true> The names of the upvalues that are nil.
 ---@field assigned table<string, true> The names that a reached function assigns to.
+---@field words table<string, true> The strings in the reached code that could be a name.
+---@field reads_environment boolean
 ---@field serials table<table|function, integer> The order in which values were first reached.
 ---@field count integer The number of `serials`.
 ---@field code raft.Code
@@ -43,7 +45,8 @@ local reach = {}
 ---@param name string
 ---@return boolean
 function reach.is_library_module(name)
-  return LUA[name] or (name .. "."):find("^hearsay%.") ~= nil or package.preload[name] ~= nil
+  return LUA[name] or (name .. "."):find("^hearsay%.") ~= nil
+    or reach.is_library_function(package.preload[name])
 end
 
 --- Whether a value is a function of Hearsay, or one in C.
@@ -52,6 +55,21 @@ end
 function reach.is_library_function(value)
   local info = type(value) == "function" and debug.getinfo(value, "S")
   return info and (info.what == "C" or info.source:find("lua/hearsay/", 1, true) ~= nil)
+end
+
+--- Adds the use of a table to a record of uses.
+---@param uses table<table|string, raft.Use>
+---@param t table
+---@param use raft.Use
+function reach.note_use(uses, t, use)
+  if use == true then
+    uses[t] = true
+  elseif uses[t] ~= true then
+    uses[t] = uses[t] or {}
+    for field in pairs(use) do
+      uses[t][field] = true
+    end
+  end
 end
 
 ---@param code raft.Code
@@ -65,7 +83,8 @@ function reach.new(code, group)
     end
   end
   return setmetatable({ hash = 0, is_in_doubt = false, used = {}, unset = {}, assigned = {},
-    serials = {}, count = 0, code = code, group = group, modules = modules }, Reach)
+    words = {}, reads_environment = false, serials = {}, count = 0, code = code, group = group,
+    modules = modules }, Reach)
 end
 
 ---@param text string
@@ -114,11 +133,14 @@ function Reach:add_pairs(next_pair, state, skipped)
   end
 end
 
--- Whether a metatable is the library's, whose objects have private fields.
+-- Whether a metatable is hidden, or may be the library's, whose objects have private fields.
 ---@param metatable any
 ---@return boolean
-local function is_library_class(metatable)
-  for _, value in next, type(metatable) == "table" and metatable or {} do
+local function is_opaque(metatable)
+  if type(metatable) ~= "table" then
+    return metatable ~= nil
+  end
+  for _, value in next, metatable do
     if reach.is_library_function(value) then
       return true
     end
@@ -129,7 +151,6 @@ end
 ---@param t table
 function Reach:add_table(t)
   local metatable = getmetatable(t)
-  self.used[t] = true
   if rawequal(t, self.group) then
     self:add_pairs(next, t, OF_RAFT)
   elseif errors.is(t) then
@@ -137,7 +158,7 @@ function Reach:add_table(t)
   elseif metatable == DICT and not require("hearsay.durable.registry").shelves[t] then
     self:add_pairs(t:scan())
     self:add_pairs(next, t, { ["hearsay.items"] = true })
-  elseif is_library_class(metatable) then
+  elseif is_opaque(metatable) then
     self.is_in_doubt = true
   else
     self:add_pairs(next, t)
@@ -145,12 +166,21 @@ function Reach:add_table(t)
   end
 end
 
+--- Whether a use may depend on more of a value than the fields that it names.
+---@param value any
+---@param use raft.Use
+---@return boolean
+function Reach:is_whole(value, use)
+  return use == true or type(value) ~= "table"
+    or getmetatable(value) ~= nil and not self.modules[value]
+end
+
 -- Adds a value, or only some of its fields.
 ---@param value any
 ---@param use raft.Use
 function Reach:add_use(value, use)
   local module = self.modules[value]
-  if use == true or type(value) ~= "table" or getmetatable(value) and not module then
+  if self:is_whole(value, use) then
     return self:add(value)
   end
   self:add_text(module or "fields")
@@ -159,16 +189,19 @@ function Reach:add_use(value, use)
     if not (module and reach.is_library_function(item) or value == node and FROM_INIT[field]) then
       self:add(item)
     end
-    if not module and self.used[value] ~= true then
-      self.used[value] = self.used[value] or {}
-      self.used[value][field] = true
-    end
+    self.reads_environment = self.reads_environment or item == os.getenv
   end
+  reach.note_use(self.used, value, use)
 end
 
 -- Adds the globals that a function names.
 ---@param uses table<string, raft.Use>
 function Reach:add_globals(uses)
+  local fallback = (getmetatable(_G) or {}).__index
+  if fallback and not reach.is_library_function(fallback) then
+    self:add(fallback)
+  end
+  self.used[_G] = true
   for _, name in ipairs(sorted.keys(uses)) do
     local value = rawget(_G, name)
     if GATEWAYS[name] or name == "_ENV" then
@@ -201,12 +234,19 @@ function Reach:add_function(fn)
     for name in pairs(code.assigned) do
       self.assigned[name] = true
     end
+    for word in pairs(code.words) do
+      self.words[word] = true
+    end
   end
 end
 
 --- Adds a value, and all that it reaches.
 ---@param value any
 function Reach:add(value)
+  if type(value) == "table" then
+    self.used[value] = true
+  end
+  self.reads_environment = self.reads_environment or value == os.getenv
   if SCALARS[type(value)] then
     self:add_text(("%q"):format(value))
   elseif self.modules[value] or self.serials[value] then
@@ -224,12 +264,12 @@ function Reach:add(value)
   end
 end
 
---- Whether the code of another reach could change what this one covers.
----@param other raft.Reach
+--- Whether this reach covers one of some variables, tables or fields.
+---@param places table<table|string, raft.Use> as `used`
 ---@return boolean
-function Reach:overlaps(other)
+function Reach:overlaps(places)
   for place, ours in pairs(self.used) do
-    local theirs = other.used[place]
+    local theirs = places[place]
     if theirs == true or theirs and ours == true then
       return true
     end

@@ -5,11 +5,24 @@ local new_host = dofile("tests/lua/hearsay/raft/units/fake_node.lua")
 local chunks = {}
 
 -- Runs the script "main.lua" of some files, and returns its rules and the module. The script
--- returns the options of raft.start.
+-- returns the options of raft.start. `files.main_part` is the host's record of what it has read.
 local function take(files, arguments)
   local host = new_host({ "n0" })
   local loaded = { hearsay = host.node, string = string, math = math }
-  local globals = setmetatable({ math = math, arg = { [0] = "main.lua" } }, { __index = _G })
+  local inherit = load("return _G[select(2, ...)]", "@lua/hearsay/globals.lua")
+  local globals = setmetatable({ math = math, arg = { [0] = "main.lua" } }, { __index = inherit })
+  local main_part = files.main_part or {}
+  globals.os, globals.io = { getenv = load("local all = ... return function(name) "
+    .. "return all[name] end", "@lua/hearsay/os.lua")(files.environment or {}) }, {}
+  loaded.os = globals.os
+  function globals.io.open(path)
+    return files[path] and setmetatable({ lines = function() return files[path]:gmatch(".") end },
+      { __close = function() end })
+  end
+  function host.node.spawn(...)
+    main_part.calls = main_part.calls or {}
+    table.insert(main_part.calls, { ... })
+  end
   local group = { commit = 0 }
   host.startup.on_init = { print }
   function host.node.on_init(fn) table.insert(host.startup.on_init, fn) end
@@ -21,7 +34,7 @@ local function take(files, arguments)
     return files[path] and load(files[path], "@" .. path, "t", globals), path
   end
   globals._G = globals
-  globals.package = { loaded = loaded, preload = { cjson = true }, searchers = { type, search } }
+  globals.package = { loaded = loaded, preload = { cjson = print }, searchers = { type, search } }
   local script_hash = { of = require("hearsay.internal.script_hash").of,
     running = function() return ("%016x"):format(#files["main.lua"]) end }
   function globals.require(name)
@@ -38,7 +51,7 @@ local function take(files, arguments)
   local source = files["main.lua"]:gsub("^#[^\n]*", "")
   group.options = assert(load(source, "@main.lua", "t", globals))(group, files.input)
   local fingerprint = globals.require("hearsay.raft.fingerprint")
-  return fingerprint.take(group), fingerprint
+  return fingerprint.take(group, main_part), fingerprint
 end
 
 local function are_alike(files, others, arguments)
@@ -109,6 +122,10 @@ describe("a script's fingerprint changes with", function()
       NODE .. "local t = {} node.on_init(function() t['a'] = X end)", "return t.a" },
     ["what one on_init prepares for another"] = { NODE .. "local a, b = 0, 0\n"
       .. "node.on_init(function() a = X end)\nnode.on_init(function() b = a end)", "return b" },
+    ["a module that it has preloaded"] = { "local m = { X } package.loaded.own = m\n"
+      .. "package.preload.own = function() end", "return m" },
+    ["the argument of a task"] = {
+      NODE .. "local n = 0 node.spawn(function(given) n = given end, X)", "return n" },
   }) do
     it(what, function()
       assert.is_false(survives(with_apply(case[1], case[2])))
@@ -152,12 +169,98 @@ describe("a script's fingerprint changes with", function()
     assert.is_false(is_alike)
   end)
 
-  it("a value that it has read from outside, but not one from a clock", function()
-    for word, is_alike in pairs({ io = false, getenv = false, dofile = false, clock = true }) do
-      local source = with_apply(("local _, n = ... local %s"):format(word), "return n")
-      assert.equal(is_alike, are_alike({ ["main.lua"] = source, input = 1 },
-        { ["main.lua"] = source, input = 2 }))
+  it("what the globals fall back on", function()
+    assert.is_false(survives(with_apply("local own, all = { limit = X }, getmetatable(_G).__index\n"
+      .. "getmetatable(_G).__index = function(t, k) return own[k] or all(t, k) end",
+      "return limit")))
+  end)
+
+  it("a variable of the environment that its code names, if that calls os.getenv", function()
+    for body, is_alike in pairs({ ["return os.getenv('A')"] = false, ['return get("A")'] = false,
+      ["return os.getenv('B')"] = true, ["return 'A', os.time"] = true }) do
+      local source = with_apply("local get = os.getenv", body)
+      assert.equal(is_alike, are_alike({ ["main.lua"] = source, environment = { A = "1" } },
+        { ["main.lua"] = source, environment = { A = "2" } }), body)
     end
+  end)
+end)
+
+describe("a call that the main part has deferred", function()
+  local BEFORE = NODE .. "_G.global = 0\n"
+    .. "local n, m, t, rows, limit = 0, 0, { a = 0, b = 0, list = {} }, {}, 0\n"
+    .. "local other, object = { { rows }, [t] = true }, setmetatable({}, { __index = { t = t } })\n"
+    .. "local function set(x) n = x end\n"
+    .. "local first, second = function() end, function(x) limit = x end\n"
+  local BODY = "return n, t.a, t.list, rows, limit, global, node.limit, group"
+
+  for statement, counts in pairs({
+    ["n = X"] = true, ["n, m = X"] = true, ["m, t.a = 0, X"] = true, ["set(X)"] = true,
+    ["n, other[m + 1].x, set(1):f().y = X"] = true, ["function n() return X end"] = true,
+    ["t.a = X"] = true, ["t.b, t.a = 0, X"] = true, ["rawset(t, m, X)"] = true,
+    ["table.insert(t.list, X)"] = true, ["rows[1] = X"] = true, ["print(other, X)"] = true,
+    ["object.t.a = X"] = true, ["print(#t:fill(X))"] = true, ["print(#set(X))"] = true,
+    ["second(X)"] = true, ["global = X"] = true, ["_G.global = X"] = true,
+    ["_ENV.global = X"] = true, ["node.limit = X"] = true, ["group.limit = X"] = true,
+    ["rawset(node, 'limit', X)"] = true,
+    ["print(n, t.a, limit, global, X)"] = false, ["print(#rows, #t.list, X)"] = false,
+    ["m = n + X"] = false, ["t.b = X"] = false, ["group:change(X)"] = false,
+    ["print({ type = X })"] = false, ["node.log(node.limit, X)"] = false,
+  }) do
+    it((counts and "counts if it has " or "does not count if it has ") .. statement, function()
+      for _, defer in ipairs({ "on_init", "spawn" }) do
+        local setup = ("%snode.%s(function()\n%s\nend)"):format(BEFORE, defer, statement)
+        assert.equal(not counts, survives(with_apply(setup, BODY)))
+      end
+    end)
+  end
+
+  it("counts if it reaches the state through a key, or through a field of the group", function()
+    for _, setup in ipairs({ "local u = { [t] = true } node.spawn(function() print(u, X) end)",
+      "group.t = t node.spawn(function() group:f(X) end)" }) do
+      assert.is_false(survives(with_apply(NODE .. "local t = {}\n" .. setup, "return t")))
+    end
+  end)
+end)
+
+describe("an unchanged script", function()
+  local VARIES, IN_DOUBT = "local _, n = ...", "local n = coroutine.create(print)"
+
+  local function start(before, value, changes)
+    local files = { ["main.lua"] = with_apply(before, "return n"), input = value,
+      ["etc/conf"] = "abc", environment = { A = "1", B = "1" }, main_part = {
+        variables = { A = true, UNSET = true }, files = { ["etc/conf"] = true, missing = true } } }
+    for name, change in pairs(changes or {}) do
+      files[name] = change
+    end
+    return files
+  end
+
+  it("is alike to itself if it has read the same, whatever else differs", function()
+    assert.is_true(are_alike(start(VARIES, 1), start(VARIES, 2, { environment = { A = "1" } })))
+  end)
+
+  it("differs if it has read something else that may matter", function()
+    for _, changes in ipairs({ { ["etc/conf"] = "abd" }, { environment = { A = "2" } },
+      { missing = "" } }) do
+      assert.is_false(are_alike(start(VARIES, 1), start(VARIES, 2, changes)))
+      assert.is_false(are_alike(start(IN_DOUBT), start(IN_DOUBT, nil, changes)))
+      assert.is_true(are_alike(start(VARIES, 1), start(VARIES, 1, changes)))
+    end
+  end)
+
+  it("differs if it has read a pipe, and `apply` reaches another value", function()
+    local pipe = { main_part = { has_stream = true } }
+    assert.is_false(are_alike(start(VARIES, 1, pipe), start(VARIES, 2, pipe)))
+  end)
+
+  it("is named with what it has read, apart from its own source", function()
+    local files = start(VARIES)
+    files.main_part.files["main.lua"] = true
+    assert.matches("^main.lua %(script %x+, with settings %x%x%x%x from $A conf%)$",
+      take(files).script)
+    assert.not_equal(take(files).script, take(start(VARIES, nil, { ["etc/conf"] = "" })).script)
+    assert.matches(" from $B%)$", take({ ["main.lua"] = with_apply("", "return os.getenv('B')"),
+      environment = { B = "" } }).script)
   end)
 end)
 
@@ -169,6 +272,8 @@ describe("any edit changes the fingerprint of a script whose `apply` reaches", f
       "return t" },
     ["an object of the library"] = { "local t = setmetatable({}, { __index = rawget })",
       "return t" },
+    ["a hidden metatable"] = { "local t = setmetatable({}, { __metatable = false })",
+      "return t.a" },
     ["a kept dict"] = { DICT .. 'require("hearsay.durable.registry").shelves[d] = {}', "return d" },
     ["a table as a key"] = { "local t = { [{}] = 1 }", "return t" },
     ["a variable that is set later"] = { "local n\nlocal function f() n = 1 end", "return n" },
