@@ -159,18 +159,15 @@ static void bind_connection(lua_State *L)
 {
   static const luaL_Reg methods[] = {{"ask", messages_ask},
                                      {"carry", lane_carry},
-                                     {"get", values_get},
+                                     {"had_no_receiver", messages_had_no_receiver},
                                      {"max_payload", connection_max_payload},
                                      {"next", messages_next},
-                                     {"purge", values_purge},
-                                     {"put", values_put},
                                      {"reconnects", connection_reconnects},
                                      {"send", messages_send},
                                      {"server", connection_server},
                                      {"subscribe", messages_subscribe},
                                      {"unsent", messages_unsent},
                                      {"unsubscribe", messages_unsubscribe},
-                                     {"use_bucket", values_use_bucket},
                                      {"wait", messages_wait},
                                      {nullptr, nullptr}};
   static const luaL_Reg meta[] = {{"__gc", connection_close}, {nullptr, nullptr}};
@@ -200,6 +197,7 @@ int bind_live(lua_State *L)
   lua_setfield(L, -2, "PRIVATE_PREFIX");
   lua_pushliteral(L, MEASURES_VARIABLE);
   lua_setfield(L, -2, "MEASURES_VARIABLE");
+  bind_base64(L);
   bind_files(L);
   bind_os(L);
   bind_processes(L);

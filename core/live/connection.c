@@ -162,25 +162,19 @@ static natsStatus open_messages(struct connection *c)
 static natsStatus open_requests(struct connection *c)
 {
   natsConnection *requests = nullptr;
-  jsCtx *values = nullptr;
-  jsOptions options;
-  (void)jsOptions_Init(&options);
-  options.Wait = ANSWER_MS;
   natsOptions *login = nullptr;
   natsStatus s = make_options(c, 0, &login);
+  if (s == NATS_OK && c->inbox_prefix != nullptr)
+    s = natsOptions_SetCustomInboxPrefix(login, c->inbox_prefix);
   if (s == NATS_OK)
     s = servers_connect_again(&c->servers, login, &requests);
   natsOptions_Destroy(login);
-  if (s == NATS_OK)
-    s = natsConnection_JetStream(&values, requests, &options);
   if (s != NATS_OK) {
     natsConnection_Destroy(requests);
     return s;
   }
-  jsCtx_Destroy(c->values);
   natsConnection_Destroy(c->requests);
   c->requests = requests;
-  c->values = values;
   return NATS_OK;
 }
 
@@ -330,7 +324,6 @@ void connection_restore(struct connection *c)
 static void close_halves(struct connection *c)
 {
   close_messages(c);
-  jsCtx_Destroy(c->values);
   natsConnection_Destroy(c->requests);
   natsOptions_Destroy(c->options);
   servers_forget(&c->servers);
@@ -354,6 +347,8 @@ static const char *why_unreachable(const struct connection *c, natsStatus s)
  * @tparam {string,...} urls of the servers
  * @tparam[opt] string creds file with credentials
  * @tparam[opt] string ca file with the certificates of trusted authorities
+ * @tparam[opt] string inbox_prefix the start of the subjects on which `ask` gets its answers. It
+ *   must end in `_INBOX`, which is the default
  * @treturn[1] connection
  * @treturn[2] nil
  * @treturn[2] string why not
@@ -362,13 +357,14 @@ int connection_open(lua_State *L)
 {
   struct error e;
   luaL_checktype(L, 1, LUA_TTABLE);
-  lua_settop(L, 3);
+  lua_settop(L, 4);
   struct connection *c = lua_newuserdatauv(L, sizeof *c, 1);
   *c = (struct connection){.fd = -1};
   luaL_setmetatable(L, CONNECTION_TYPE);
   lua_newtable(L);
   lua_setiuservalue(L, -2, 1);
-  lua_insert(L, 1); // connection urls creds ca
+  lua_insert(L, 1); // connection urls creds ca inbox_prefix
+  c->inbox_prefix = connection_keep(L, 5);
   struct servers *servers = &c->servers;
   servers->credentials = connection_keep(L, 3);
   servers->authorities = connection_keep(L, 4);

@@ -1,6 +1,5 @@
 /* connection.h - the userdata of a NATS connection. connection.c opens and closes it, and explains
- * its two halves, `requests` and `messages`. messages.c, lane.c and values.c have its other
- * methods. */
+ * its two halves, `requests` and `messages`. messages.c and lane.c have its other methods. */
 #ifndef HEARSAY_LIVE_CONNECTION_H
 #define HEARSAY_LIVE_CONNECTION_H
 
@@ -13,7 +12,7 @@
 #define CONNECTION_TYPE "live.connection"
 
 enum {
-  SUBSCRIPTIONS_MAX = 8,
+  SUBSCRIPTIONS_MAX = 16,
   SPENT_MAX = 256,
   ANSWER_MS = 2000, /* the time in which a server must answer a request */
   STALL_MS = 10000  /* a server that blocks us for about this long counts as lost */
@@ -23,6 +22,7 @@ struct subscription {
   const char *subject, *group; /* group may be NULL */
   natsSubscription *current;   /* NULL while there is no server */
   bool has_ended;
+  bool had_no_receiver; /* the server has said so of a request that expects its answer here */
 };
 
 /* The strings are kept alive by a table, which is the userdata's user value. */
@@ -30,8 +30,7 @@ struct connection {
   struct servers servers;
 
   natsConnection *requests; /* never NULL once connect has returned it */
-  jsCtx *values;
-  const char *bucket; /* the name of the stream with the values, without KV_ */
+  const char *inbox_prefix; /* of the subjects for its answers; NULL for the usual _INBOX */
 
   natsConnection *messages; /* NULL while there is no server */
   struct subscription subscriptions[SUBSCRIPTIONS_MAX];
@@ -84,11 +83,5 @@ int connection_close(lua_State *L);
 int connection_max_payload(lua_State *L);
 int connection_reconnects(lua_State *L);
 int connection_server(lua_State *L);
-
-/* The methods in values.c. */
-int values_use_bucket(lua_State *L);
-int values_get(lua_State *L);
-int values_put(lua_State *L);
-int values_purge(lua_State *L);
 
 #endif

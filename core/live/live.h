@@ -7,6 +7,7 @@
 int bind_live(lua_State *L); /* live.core */
 
 /* These add their functions to the table at the top. */
+void bind_base64(lua_State *L);
 void bind_files(lua_State *L);
 void bind_os(lua_State *L);
 void bind_processes(lua_State *L);

@@ -106,6 +106,14 @@ static struct subscription *find_subscription(struct connection *c, const char *
   return nullptr;
 }
 
+/* Returns the subscription whose subject is the method's argument. Raises. */
+static struct subscription *check_subscription(lua_State *L)
+{
+  struct subscription *s = find_subscription(check(L), luaL_checkstring(L, 2));
+  luaL_argcheck(L, s != nullptr, 2, "expected the subject of a subscription");
+  return s;
+}
+
 /*** Subscribes to a subject, at this server and at all later ones.
  * @tparam string subject
  * @tparam[opt] string group a queue group: only one of its members gets each message
@@ -136,9 +144,7 @@ int messages_subscribe(lua_State *L)
  * @tparam string subject */
 int messages_unsubscribe(lua_State *L)
 {
-  struct subscription *s = find_subscription(check(L), luaL_checkstring(L, 2));
-  if (s == nullptr)
-    return luaL_argerror(L, 2, "expected the subject of a subscription");
+  struct subscription *s = check_subscription(L);
   natsSubscription_Destroy(s->current);
   s->current = nullptr;
   s->has_ended = true;
@@ -152,24 +158,39 @@ static void push_text(lua_State *L, natsMsg *message)
   lua_pushlstring(L, natsMsg_GetData(message), (size_t)natsMsg_GetDataLength(message));
 }
 
-/* Takes a message that has come, or returns NULL. Skips the server's notices that a request had no
+/* Takes a message that has come, or returns NULL. Notes the server's notices that a request had no
  * receiver. An empty subscription is not asked, since the library would format an error. */
-static natsMsg *take_message(natsSubscription *subscription)
+static natsMsg *take_message(struct subscription *subscription)
 {
   natsMsg *message = nullptr;
   natsStatus s = NATS_NO_RESPONDERS;
   int count = 0;
   while ((s == NATS_NO_RESPONDERS || s == NATS_SLOW_CONSUMER) &&
-         natsSubscription_GetPending(subscription, &count, nullptr) == NATS_OK && count > 0)
-    s = natsSubscription_NextMsg(&message, subscription, 0);
+         natsSubscription_GetPending(subscription->current, &count, nullptr) == NATS_OK &&
+         count > 0) {
+    s = natsSubscription_NextMsg(&message, subscription->current, 0);
+    subscription->had_no_receiver |= s == NATS_NO_RESPONDERS;
+  }
   return message;
+}
+
+/*** Whether a request that expects its answer on this subscription has found no receiver, since the
+ * last call. `next` skips such notices.
+ * @tparam string subject
+ * @treturn boolean */
+int messages_had_no_receiver(lua_State *L)
+{
+  struct subscription *s = check_subscription(L);
+  lua_pushboolean(L, s->had_no_receiver);
+  s->had_no_receiver = false;
+  return 1;
 }
 
 natsMsg *messages_peek(struct connection *c)
 {
   for (int i = 0; i < c->subscription_count && c->first == nullptr; i++)
     if (c->subscriptions[i].current != nullptr)
-      c->first = take_message(c->subscriptions[i].current);
+      c->first = take_message(&c->subscriptions[i]);
   return c->first;
 }
 
@@ -193,8 +214,8 @@ int messages_next(lua_State *L)
 
 /* --- sending ------------------------------------------------------------ */
 
-natsStatus messages_publish(struct connection *c, const char *subject, const char *inbox,
-                            struct slice text, struct error *why)
+/* Returns NATS_OK if the half for messages can take another one; or else fills `why`. */
+static natsStatus check_room(const struct connection *c, struct error *why)
 {
   if (c->fd < 0 || c->messages == nullptr) {
     error_set(why, "there is no server");
@@ -204,17 +225,64 @@ natsStatus messages_publish(struct connection *c, const char *subject, const cha
     error_set(why, "the server takes messages too slowly");
     return NATS_INSUFFICIENT_BUFFER;
   }
-  const int length = (int)text.length;
-  const natsStatus s =
-    inbox == nullptr
-      ? natsConnection_Publish(c->messages, subject, text.data, length)
-      : natsConnection_PublishRequest(c->messages, subject, inbox, text.data, length);
+  return NATS_OK;
+}
+
+/* Fills `why` if the library has not taken a message. Returns the status. */
+static natsStatus explain(const struct connection *c, natsStatus s, struct slice text,
+                          struct error *why)
+{
   if (s == NATS_MAX_PAYLOAD)
     error_set(why, "%zu bytes are more than the server allows: max_payload is %" PRId64,
               text.length, natsConnection_GetMaxPayload(c->messages));
   else if (s != NATS_OK)
     error_set(why, "%s", connection_reason(s));
   return s;
+}
+
+natsStatus messages_publish(struct connection *c, const char *subject, const char *inbox,
+                            struct slice text, struct error *why)
+{
+  natsStatus s = check_room(c, why);
+  if (s != NATS_OK)
+    return s;
+  const int length = (int)text.length;
+  s = inbox == nullptr
+        ? natsConnection_Publish(c->messages, subject, text.data, length)
+        : natsConnection_PublishRequest(c->messages, subject, inbox, text.data, length);
+  return explain(c, s, text, why);
+}
+
+enum { HEADERS_INDEX = 5 }; /* the last argument of `send` and of `ask` */
+
+/* Makes a message with the method's headers, which must be nil or a table of strings. The caller
+ * destroys the message, also after a failure. */
+static natsStatus compose(lua_State *L, const char *subject, const char *inbox, struct slice text,
+                          natsMsg **message)
+{
+  natsStatus s = natsMsg_Create(message, subject, inbox, text.data, (int)text.length);
+  if (!lua_istable(L, HEADERS_INDEX))
+    return s;
+  for (lua_pushnil(L); s == NATS_OK && lua_next(L, HEADERS_INDEX) != 0; lua_pop(L, 1))
+    s = lua_type(L, -2) == LUA_TSTRING && lua_type(L, -1) == LUA_TSTRING
+          ? natsMsgHeader_Set(*message, lua_tostring(L, -2), lua_tostring(L, -1))
+          : NATS_INVALID_ARG;
+  return s;
+}
+
+static natsStatus publish_with_headers(lua_State *L, const char *subject, const char *inbox,
+                                       struct slice text, struct error *why)
+{
+  struct connection *c = check(L);
+  natsStatus s = check_room(c, why);
+  if (s != NATS_OK)
+    return s;
+  natsMsg *message = nullptr;
+  s = compose(L, subject, inbox, text, &message);
+  if (s == NATS_OK)
+    s = natsConnection_PublishMsg(c->messages, message);
+  natsMsg_Destroy(message);
+  return explain(c, s, text, why);
 }
 
 /*** The bytes that wait for the server.
@@ -231,6 +299,7 @@ int messages_unsent(lua_State *L)
  * @tparam string subject
  * @tparam string text
  * @tparam[opt] string inbox the subject for replies
+ * @tparam[opt] {[string]=string} headers
  * @treturn[1] boolean true
  * @treturn[2] nil
  * @treturn[2] string why it is dropped
@@ -242,7 +311,9 @@ int messages_send(lua_State *L)
   struct slice text = bind_check_slice(L, 3);
   const char *inbox = luaL_optstring(L, 4, nullptr);
   struct error e;
-  const natsStatus s = messages_publish(c, subject, inbox, text, &e);
+  const natsStatus s = lua_istable(L, HEADERS_INDEX)
+                         ? publish_with_headers(L, subject, inbox, text, &e)
+                         : messages_publish(c, subject, inbox, text, &e);
   if (s != NATS_MAX_PAYLOAD)
     return bind_push_result(L, s == NATS_OK ? 1 : -1, &e);
   (void)bind_push_result(L, -1, &e);
@@ -254,6 +325,7 @@ int messages_send(lua_State *L)
  * @tparam string subject
  * @tparam string text
  * @tparam number seconds
+ * @tparam[opt] {[string]=string} headers
  * @treturn[1] string the answer
  * @treturn[2] nil
  * @treturn[2] string why there is none
@@ -261,12 +333,15 @@ int messages_send(lua_State *L)
  * @treturn[2] boolean true if a permission is missing */
 int messages_ask(lua_State *L)
 {
-  natsMsg *answer = nullptr;
+  natsMsg *request = nullptr, *answer = nullptr;
   struct connection *c = check(L);
   const char *subject = luaL_checkstring(L, 2);
   struct slice text = bind_check_slice(L, 3);
-  natsStatus s = natsConnection_Request(&answer, c->requests, subject, text.data, (int)text.length,
-                                        bind_check_duration_us(L, 4) / 1000 + 1);
+  const int64_t wait_ms = bind_check_duration_us(L, 4) / 1000 + 1;
+  natsStatus s = compose(L, subject, nullptr, text, &request);
+  if (s == NATS_OK)
+    s = natsConnection_RequestMsg(&answer, c->requests, request, wait_ms);
+  natsMsg_Destroy(request);
   if (s != NATS_OK) {
     const char *denial = connection_denial(c, subject, s);
     lua_pushnil(L);

@@ -32,6 +32,7 @@ natsMsg *messages_peek(struct connection *c);
 
 /* The methods. */
 int messages_ask(lua_State *L);
+int messages_had_no_receiver(lua_State *L);
 int messages_next(lua_State *L);
 int messages_send(lua_State *L);
 int messages_subscribe(lua_State *L);

@@ -5,6 +5,8 @@ local clusters = require "live.cluster"
 local json = require "hearsay.json"
 local program = require "cli.program"
 local kinds = require "sim.base.kinds"
+local lists = require "sim.base.lists"
+local services = require "sim.services"
 
 local ask = {
   summary = "send a node a request",
@@ -36,7 +38,8 @@ function ask.main(opts)
       or "") .. "expected a body, or a node and a body, as in " .. program.live
       .. [[ ask n1 '{"type": "read"}']], 254
   end
-  local cluster, why = clusters.join(opts)
+  local is_service = lists.contains(services.names, id)
+  local cluster, why = clusters.join(opts, is_service and clusters.UNREADABLE or nil)
   if not cluster then
     return nil, why
   end

@@ -3,7 +3,8 @@
 --
 --     format             {"format": 2, "id": ..}. The id differs in each new bucket
 --     seat.ID            the claim on a node's id; see live.claim
---     data.ID            the disk id of a holder that has data; see live.keepers
+--     data.ID            the disk id of a holder that has had data; see live.keepers
+--     history            set if the services' data was in another bucket; see live.history
 --     formed             the number of nodes, once all have met; see live.peers
 --     left.N             there were N nodes before a minority of them formed a cluster
 --     region.ID          the region of a node, or empty; see live.regions
@@ -48,12 +49,14 @@ local RESERVES = { growth = 1, rewrite = 0.5, host = 0 }
 ---@field name string
 ---@field stream live.Stream
 ---@field info? table the stream's settings and state, as we last read them
----@field needs_ids? boolean whether writes need message ids; see connection:put. Once true it stays
+---@field needs_ids? boolean whether writes need message ids; see live.values. Once true it stays
 ---   true, since an old server may become the leader again
 ---@field say fun(text: string) prints a line to the log
 ---@field id? string the id in the `format` key of the bucket that we last found
 ---@field reconnects? integer the connection's count of reconnects when we last checked the bucket.
 ---   If it is nil, the next request checks the bucket again
+---@field revision integer the highest revision of our writes since the last check
+---@field checked_in? integer that count when a check last succeeded
 ---@field failure? string why the last check failed
 ---@field next_check number the os.time before which a failed check is not repeated
 ---@field next_reminder number the os.time before which a full store is not logged again
@@ -62,7 +65,7 @@ Bucket.__index = Bucket
 
 local buckets = {}
 
---- Reads a key as connection:get does, but confirms that a missing key is really missing. When NATS
+--- Reads a key as Values:get does, but confirms that a missing key is really missing. When NATS
 --- cannot read its files, it reports a stored key as missing, and lets a write at revision 0
 --- replace it. So we also look for the key in the stream's index. If NATS cannot read the index
 --- either, the write fails.
@@ -72,15 +75,15 @@ local buckets = {}
 ---@return string? text
 ---@return any revision the key's revision, or why the read failed; nil if the key is missing
 function Bucket:get(name, is_blind)
-  local text, revision = self.connection:get(name)
+  local text, revision = self.stream.values:get(name)
   if revision or is_blind and self:is_unreplicated() then
     return text, revision
   end
-  local is_listed, why = self.stream:lists(name)
+  local is_listed, why = self.stream.values:lists(name)
   if not is_listed then
     return nil, why
   end
-  text, revision = self.connection:get(name) -- another host may have just created it
+  text, revision = self.stream.values:get(name) -- another host may have just created it
   return text, revision or ("NATS cannot read a key of the bucket %s: check its disk, and its "
     .. "limit on open files"):format(self.name)
 end
@@ -96,7 +99,7 @@ function Bucket:read_format()
       return text, why
     end
     text = json.encode({ format = FORMAT, id = ("%d-%s"):format(os.time(), token()) }, true)
-    local done, reason = self.connection:put("format", text, 0)
+    local done, reason = self.stream.values:put("format", text, 0)
     if done ~= false then
       return done and text, reason
     end
@@ -121,6 +124,7 @@ function Bucket:reach()
   self.info, self.needs_ids = info, self.needs_ids or rules.needs_message_ids(info)
   local revision, reason, is_full = self.stream:probe()
   if revision or is_full then
+    self.revision = revision or 0
     return true
   end
   return nil, self.stream:outage(info) or reason, true
@@ -151,7 +155,7 @@ function Bucket:find(tries)
       number and "format " .. number or "an unknown format", FORMAT)
   end
   local is_same = self.id == nil or self.id == found.id
-  self.id, self.reconnects = found.id, reconnects
+  self.id, self.reconnects, self.checked_in = found.id, reconnects, reconnects
   return is_same
 end
 
@@ -162,7 +166,8 @@ end
 function buckets.new(cluster, say)
   local stream = streams.of(cluster)
   return setmetatable({ cluster = cluster, connection = cluster.connection, stream = stream,
-    name = stream.bucket, say = say or function() end, next_check = 0, next_reminder = 0 }, Bucket)
+    name = stream.bucket, say = say or function() end, next_check = 0, next_reminder = 0,
+    revision = 0 }, Bucket)
 end
 
 --- Opens the bucket of a cluster, or creates it.
@@ -197,11 +202,17 @@ function Bucket:check()
   end
   self.failure = nil
   if not is_same then
-    why = "the server has lost the cluster's values; the stores are empty, and lin-tso starts over"
+    why = "NATS has another bucket for this cluster than before"
     self.say(why)
     return why
   end
   return nil
+end
+
+--- Returns whether no check has succeeded on the current connection.
+---@return boolean
+function Bucket:has_reconnected()
+  return self.checked_in ~= self.connection:reconnects()
 end
 
 -- The 64-bit FNV-1a hash. A long key is also stored with its value, so a collision is detected.
@@ -252,7 +263,7 @@ function Bucket:report_full(why)
   end
 end
 
---- Writes a key as connection:put does, but refuses if space is so short that NATS might erase a
+--- Writes a key as Values:put does, but refuses if space is so short that NATS might erase a
 --- value.
 ---@param name string
 ---@param text string
@@ -279,10 +290,16 @@ function Bucket:put(name, text, revision, old)
   elseif reason then
     return nil, reason
   end
-  local done, why, is_full, may_be_erased = self.connection:put(name, text, revision,
+  local highest = self.revision
+  local done, why, is_full, may_be_erased = self.stream.values:put(name, text, revision,
     self.needs_ids)
   if is_full then
     self:report_full(why)
+  elseif done and done <= highest then -- it was deleted and created again, without a reconnect
+    self:recheck_later()
+    return nil, ("the bucket %s has been replaced"):format(self.name)
+  elseif done then
+    self.revision = math.max(self.revision, done)
   end
   return done, why, is_full and not may_be_erased and self:is_unreplicated()
 end
@@ -299,7 +316,7 @@ function Bucket:is_unreplicated()
   return info ~= nil and info.config.num_replicas == 1
 end
 
---- Reads and changes the value of a key in one atomic step.
+--- Reads and changes the value of a key in one atomic step. Call `check` first.
 ---@param service string
 ---@param key string the key, encoded as JSON
 ---@param change fun(text: string?): table, string? gets the current value. It returns the reply,
@@ -308,10 +325,6 @@ end
 ---@return table? reply
 ---@return table? error
 function Bucket:update(service, key, change, is_blind)
-  local why = self:check()
-  if why then
-    return nil, errors.new("temporarily_unavailable", why)
-  end
   local name, prefix = self:place(service, key)
   local deadline, most = os.time() + MOST_SECONDS, self.connection:max_payload() - HEADROOM
   for _ = 1, MOST_CONFLICTS do
@@ -344,15 +357,11 @@ function Bucket:update(service, key, change, is_blind)
   return nil, errors.new("temporarily_unavailable", "other requests changed the key each time")
 end
 
---- Returns a timestamp for lin-tso, which is higher than all earlier timestamps.
+--- Returns a timestamp for lin-tso, which is higher than all earlier ones. Call `check` first.
 ---@param service string
 ---@return integer?
 ---@return table? error
 function Bucket:next_number(service)
-  local why = self:check()
-  if why then
-    return nil, errors.new("temporarily_unavailable", why)
-  end
   local revision, reason, is_read_only = self:put(service .. ".ts", NONE)
   if not revision then
     return self:fail(is_read_only and "temporarily_unavailable" or "timeout", reason)

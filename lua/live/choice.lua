@@ -4,6 +4,7 @@
 -- @module live.choice
 
 local folders = require "live.folders"
+local history = require "live.history"
 local id_rules = require "live.id_rules"
 local keepers = require "live.keepers"
 local lists = require "sim.base.lists"
@@ -12,6 +13,7 @@ local peers = require "live.peers"
 ---@class live.Refusal
 ---@field text string the explanation for the operator
 ---@field may_retry? boolean whether a later try may succeed
+---@field lacks_data? boolean whether the node has had data that this machine lacks
 ---@field is_fatal? boolean whether other ids would fail in the same way
 
 ---@class live.Choice
@@ -20,6 +22,8 @@ local peers = require "live.peers"
 ---@field keeps_data boolean whether the program's command names a folder, or this machine has data
 ---@field has_keepers boolean whether the bucket says that one of `ids` has data; see live.keepers
 ---@field ids string[] the ids to choose from
+---@field all_ids string[] the ids of all nodes
+---@field records table<string, live.Record> for each of `ids`, whether it has had data
 ---@field folders table<string, live.Folder> the local folder of each id, which need not exist
 ---@field holders table<string, live.Holder> the last holder of each id, according to the bucket
 local Choice = {}
@@ -103,6 +107,38 @@ function Choice:acquire(folder, decision)
   return folder
 end
 
+-- Makes a host wait if too few nodes have their data for it to be a replacement.
+---@param ids string the ids that the host could take, separated by spaces
+---@param path string where it has looked for their data
+---@return live.Refusal?
+function Choice:missing_cluster(ids, path)
+  local can_replace, why = keepers.can_replace(self.claim, self.all_ids)
+  if can_replace then
+    return nil
+  elseif why then
+    return { text = "JetStream: " .. why, may_retry = true, lacks_data = true }
+  end
+  local name = self.claim.cluster.name
+  return { may_retry = true, lacks_data = true, text = ("its data: the cluster %s has run before, "
+    .. "but %s has none of it, and too few nodes run with theirs to replace this one. Check the "
+    .. "volume, the working directory, --cluster and --id. If the data is lost, restore a backup, "
+    .. "or run %s"):format(name, path, history.command(name, ids)) }
+end
+
+-- Refuses an id that has had data if this machine has none, unless the node can fetch the data from
+-- its peers: see invariant 9 of live.host.
+---@param folder live.Folder
+---@return live.Refusal?
+function Choice:missing_data(folder)
+  local id, holder = folder.id, self.holders[folder.id]
+  if not self.records[id].has_had_data or folder:may_have_data() then
+    return nil
+  elseif self.claim:probe(holder.name) == "here" then
+    return refusal_for(id, "taken", holder.machine)
+  end
+  return self:missing_cluster(id, folders.absolute(folder.data_path))
+end
+
 -- Locks the folder of an id, and claims the id if the rules allow that.
 ---@param id string
 ---@param is_named boolean whether --id names it
@@ -125,7 +161,12 @@ function Choice:try(id, is_named)
     folder:unlock()
     return nil, out_of_date(folder, self.holders[id])
   end
-  if (keeps_data or self.has_keepers) and not facts.exists then
+  local refusal = self:missing_data(folder)
+  if refusal then
+    folder:unlock()
+    return nil, refusal
+  end
+  if (keeps_data or self.has_keepers or self.records[id].is_released) and not facts.exists then
     folder.replaces = facts.holder.machine
   end
   return self:acquire(folder, decision)
@@ -152,6 +193,8 @@ function Choice:take_own()
       local folder, refusal = self:try(facts.id, false)
       if not refusal then
         return folder
+      elseif refusal.lacks_data then -- another folder on this machine may have the data to fetch
+        first_refusal = first_refusal or refusal
       elseif keeps_data and (refusal.may_retry or refusal.is_fatal) then
         return nil, refusal
       elseif keeps_data and facts.has_data then
@@ -184,10 +227,11 @@ function Choice:no_free_id(vacant, formed_size)
       .. "hearsay help clusters"):format(name, formed_size, self.root.path, #self.ids,
         formed_size) }
   end
-  return { text = ("the cluster %s has run before, and there is no folder of it in %s. "
-    .. "Start in the directory that has it, or give another service its own --cluster. To replace "
-    .. "a machine and its data, give --id with one of: %s")
-    :format(name, self.root.path, table.concat(vacant, " ")) }
+  local ids = table.concat(vacant, " ")
+  return self:missing_cluster(ids, folders.absolute(self.root.path))
+    or { text = ("the cluster %s has run before, and there is no folder of it in %s. Start in the "
+      .. "directory that has it, or give another service its own --cluster. To replace a machine "
+      .. "and its data, give --id with one of: %s"):format(name, self.root.path, ids) }
 end
 
 -- Takes an id that has no running holder, and no data on another machine.
@@ -200,7 +244,7 @@ function Choice:take_free(formed_size)
   local temporary, vacant = nil, {}
   for _, id in ipairs(self:free_order()) do
     local folder, refusal
-    if not id_rules.needs_name(self.holders[id], cluster) then
+    if self.records[id].is_released or not id_rules.needs_name(self.holders[id], cluster) then
       folder, refusal = self:try(id, false)
     elseif id_rules.is_own(self:observe(id)) then
       refusal = self:busy(id) -- its host has the lock, but may be about to end
@@ -251,20 +295,20 @@ function choice.take(claim, ids, root, wanted)
     return nil, why, may_retry
   end
   local self = setmetatable({ claim = claim, root = root, ids = wanted and { wanted } or ids,
-    keeps_data = root.keeps_data, folders = {}, holders = {} }, Choice)
+    all_ids = ids, keeps_data = root.keeps_data, has_keepers = false, folders = {}, holders = {},
+    records = {} }, Choice)
   for _, id in ipairs(self.ids) do
     self.holders[id], why = claim:checked_holder(id)
+    if not why then
+      self.records[id], why = keepers.read(claim.bucket, id, self.holders[id])
+    end
     if why then
       return nil, "JetStream: " .. why, true
     end
     self.folders[id] = folders.of(root, id)
     self.keeps_data = self.keeps_data or self.folders[id]:has_data()
+    self.has_keepers = self.has_keepers or self.records[id].is_current
   end
-  local has_keepers, reason = keepers.any(claim, self.ids, self.holders)
-  if has_keepers == nil then
-    return nil, "JetStream: " .. reason, true
-  end
-  self.has_keepers = has_keepers
   local folder, refusal = self:take(wanted)
   return folder, refusal and refusal.text, refusal and refusal.may_retry
 end

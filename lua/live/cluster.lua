@@ -9,6 +9,9 @@
 -- A message is a line as Maelstrom's nodes write them: `{"src": "n1", "dest": "n2", "body": {..}}`.
 -- A request of NATS has only the body, and so has its answer; there the name of the client is the
 -- subject on which NATS expects the answer. core/live/rules.h has the rules for those names.
+--
+-- Clients may subscribe to the usual inboxes, `_INBOX.>`. So a program that gets stored values in
+-- its answers has its inboxes below one of the cluster's two prefixes instead.
 -- @module live.cluster
 
 local brief = require "hearsay.brief"
@@ -29,6 +32,10 @@ Cluster.__index = Cluster
 local cluster = {
   --- In place of an id: whichever node is ready.
   ANY = "any",
+  --- For `join`: inboxes that no client can reach. Members answer them only on private subjects.
+  PRIVATE = live.PRIVATE_PREFIX,
+  --- For `join`: inboxes that no client can read, which members answer on any subject.
+  UNREADABLE = live.PUBLIC_PREFIX,
 }
 
 local function name(text)
@@ -92,30 +99,32 @@ end
 
 --- Connects.
 -- @tparam table opts as above
+-- @tparam[opt] string inboxes cluster.PRIVATE or cluster.UNREADABLE
 -- @treturn[1] cluster with `connection`, see live.core
 -- @treturn[2] nil
 -- @treturn[2] string why not
-function cluster.join(opts)
-  local joined, why = cluster.try_to_join(opts)
+function cluster.join(opts, inboxes)
+  local joined, why = cluster.try_to_join(opts, inboxes)
   return joined, why
 end
 
 --- The same, with a third result: whether a later try may succeed.
-function cluster.try_to_join(opts)
+function cluster.try_to_join(opts, inboxes)
   if opts.ca and not system.is_file(opts.ca) then
     return nil, ("--ca or NATS_CA: there is no file %q"):format(opts.ca), false
   end
   local servers, why = urls.split(opts.nats)
   local connection, may_pass = servers, false
+  local inbox_prefix = inboxes and inboxes .. opts.cluster .. "._INBOX"
   if servers then
-    connection, why, may_pass = live.connect(servers, opts.creds, opts.ca)
+    connection, why, may_pass = live.connect(servers, opts.creds, opts.ca, inbox_prefix)
   end
   if not connection then
     return nil, ("%s: %s"):format(urls.hide(opts.nats), why),
       may_pass and (not opts.creds or system.is_file(opts.creds))
   end
   return setmetatable({ connection = connection, name = opts.cluster, subjects = {},
-    server_count = #servers }, Cluster)
+    server_count = #servers, inbox_prefix = inbox_prefix }, Cluster)
 end
 
 -- Returns the subject; or nil if it would break the protocol, or has an empty part.

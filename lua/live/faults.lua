@@ -25,6 +25,7 @@ function actions.live_reset(host, _, reply)
   host.program.child:kill()
   host.cuts, host.reset_reply = {}, reply
   host.folder:empty()
+  host.keeper:forget()
   return host.program:start()
 end
 

@@ -4,7 +4,8 @@
 --     store/live/CLUSTER/ID.claim   {"disk": .., "bucket": ..}, locked while a host runs
 --
 -- ID.claim is the claim file. It holds the disk id of this copy of the node's data, and the id of
--- the bucket that holds the claim. live.host explains these terms. A folder may lack its claim
+-- the bucket that holds the claim. live.host explains these terms. If the services' data is in
+-- another bucket, the field `origin` names that one (live.history). A folder may lack its claim
 -- file: live.id_rules decides whether a host may use it, and the host then writes the file.
 --
 -- Every program finds its folder in the environment variable HEARSAY_DATA.
@@ -26,10 +27,10 @@ local system = require "sim.base.system"
 ---@field data_path string where the program's files are: `path`, or where `--data DIR` puts them
 ---@field disk? string the disk id in the claim file
 ---@field bucket? string the bucket id in the claim file
+---@field origin? string the id of the bucket that has the services' data, by the claim file
 ---@field is_provisional? boolean true if the host took this id as a free id. The host gives it up
 ---   if another node's data shows that the cluster has run before
 ---@field replaces? string the machine that last held this id, if this machine had no folder for it
----@field passed_over? live.Folder see folders.passed_over
 ---@field file? table the claim file, while we have its lock; see live.files
 local Folder = {}
 Folder.__index = Folder
@@ -45,7 +46,7 @@ local folders = {}
 
 ---@param path string
 ---@return string
-local function absolute(path)
+function folders.absolute(path)
   return path:find("^/") and path or ("%s/%s"):format(system.run("pwd") or ".", path)
 end
 
@@ -64,7 +65,8 @@ local function why_unwritable(path)
       return nil
     end
   end
-  return ("cannot write to %s: %s"):format(absolute(path), assert(why):match("[^:%s][^:]*$"))
+  return ("cannot write to %s: %s"):format(folders.absolute(path),
+    assert(why):match("[^:%s][^:]*$"))
 end
 
 -- Finds out from a program's arguments where it keeps its data.
@@ -126,31 +128,10 @@ function folders.of(root, id)
   return folder
 end
 
---- Looks for a sign of a wrong --id. If the node that --id names has never run on this machine,
---- returns the folder of another node that has data here. `status` uses this to detect mixed-up
---- ids.
----@param root live.Root
----@param ids string[] the ids of all nodes
----@param named string the id that --id names
----@return live.Folder?
-function folders.passed_over(root, ids, named)
-  local own = folders.of(root, named)
-  if own:exists() or own:may_have_data() then
-    return nil
-  end
-  for _, id in ipairs(ids) do
-    local other = folders.of(root, id)
-    if other:exists() and other:may_have_data() then
-      return other
-    end
-  end
-  return nil
-end
-
 function Folder:read_claim()
   local claim = json.decode(system.read(self.claim_path) or "")
   if type(claim) == "table" and type(claim.disk) == "string" and claim.disk:find("^%x+$") then
-    self.disk, self.bucket = claim.disk, claim.bucket
+    self.disk, self.bucket, self.origin = claim.disk, claim.bucket, claim.origin or claim.bucket
   end
 end
 
@@ -167,7 +148,7 @@ end
 --- Returns the folder's path in a form that stays right if the program changes its directory.
 ---@return string
 function Folder:absolute_path()
-  return absolute(self.path)
+  return folders.absolute(self.path)
 end
 
 --- Returns whether the folder under store/live has files. That proves that the program has run,
@@ -222,14 +203,17 @@ end
 --- Writes the claim file, if we hold its lock and its content has changed.
 ---@param disk string
 ---@param bucket string
+---@param origin? string by default, the origin stays as it is
 ---@return boolean? ok
 ---@return string? why
-function Folder:write_claim(disk, bucket)
-  if not self.file or disk == self.disk and bucket == self.bucket then
+function Folder:write_claim(disk, bucket, origin)
+  origin = origin or self.origin or bucket
+  if not self.file or disk == self.disk and bucket == self.bucket and origin == self.origin then
     return true
   end
-  self.disk, self.bucket = disk, bucket
-  local ok, why = self.file:replace(json.encode({ disk = disk, bucket = bucket }, true))
+  self.disk, self.bucket, self.origin = disk, bucket, origin
+  local ok, why = self.file:replace(json.encode({ disk = disk, bucket = bucket,
+    origin = origin ~= bucket and origin or nil }, true))
   return ok, why and ("%s: %s"):format(self.claim_path, why)
 end
 

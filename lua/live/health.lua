@@ -9,7 +9,7 @@ local clusters = require "live.cluster"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local releases = require "live.releases"
-local syncs = require "live.syncs"
+local sorted = require "hearsay.sorted"
 
 local HUNG_SYNC = 8 -- seconds; clients have given up by then, and a merely slow disk has not
 
@@ -170,34 +170,19 @@ local function missing_topology(nodes)
     and "--topology is missing on " .. table.concat(without, " ") or nil
 end
 
--- Detects that the machines were started with mixed-up ids: every node has started empty, beside
--- data that no node uses. If only some nodes have, we report nothing, since they may be
--- replacements on machines that had another id before.
+-- Returns a problem for each reason for which the services of some nodes refuse requests.
 ---@param nodes table[]
----@param by_id table<string, table> the same nodes
----@return string?
-local function wrong_ids(nodes, by_id)
-  local parts = {}
-  for i, node in ipairs(nodes) do
-    local data = node.passed_over
-    local owners = data and by_id[data.id] and by_id[data.id].passed_over
-    if not owners or owners.own_disk == data.disk then
-      return nil
+---@return string[]
+local function services_problems(nodes)
+  local ids = {}
+  for _, node in ipairs(nodes) do
+    if node.services_refuse then
+      lists.add(ids, node.services_refuse, node.node_id)
     end
-    parts[i] = ("%s beside %s"):format(node.node_id, data.id)
   end
-  return parts[1] and ("every node started empty, beside the data of another: %s. Check --id on "
-    .. "each machine; see hearsay help operations#wrong-ids"):format(table.concat(parts, ", "))
-end
-
----@param nodes table[]
----@return string?
-local function unsynced_problem(nodes)
-  local ids = lists.map(nodes, function(node)
-    return node.do_services_refuse and node.node_id or nil
+  return lists.map(sorted.keys(ids), function(what)
+    return ("the services on %s refuse %s"):format(table.concat(ids[what], " "), what)
   end)
-  return ids[1] and ("the services on %s refuse writes: %s")
-    :format(table.concat(ids, " "), syncs.REFUSAL)
 end
 
 --- Lists everything that makes the cluster unhealthy.
@@ -224,10 +209,9 @@ function health.judge(facts)
   if sizes then
     table.insert(problems, "--nodes differs: " .. sizes)
   end
-  lists.append(problems, { wrong_ids(nodes, by_id) })
   lists.append(problems, { graph_problem(nodes) })
   lists.append(problems, { missing_topology(nodes) })
-  lists.append(problems, { unsynced_problem(nodes) })
+  lists.append(problems, services_problems(nodes))
   lists.append(problems, { facts.store_problem })
   lists.append(problems, facts.probe_problems or {})
   if not nodes[1] then

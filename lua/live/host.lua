@@ -38,8 +38,9 @@
 --                says whether the cluster has formed: by the bucket, or by the sender's data if
 --                the bucket was lost. Hosts repeat it, to find peers that they cannot hear.
 --
--- **Invariants.** Each has a spec in tests/live/units. 4 and 5 hold only while NATS keeps the
--- bucket. 5 and 6 need a place for the claim file. A host that has none warns unless it has --id.
+-- **Invariants.** Each has a spec in tests/live/units. 4, 5 and 9 hold only while NATS keeps the
+-- bucket. 5, 6 and 10 need a place for the claim file. A host that has none warns unless it has
+-- --id.
 --
 -- 1. If several hosts claim an id at the same time, only one succeeds, since a claim is written
 --    only if the record has not changed since it was read.
@@ -57,11 +58,16 @@
 -- 7. No program starts before the cluster has formed. After that, a host waits for no other host,
 --    unless it has a region, and the bucket has none for that host.
 -- 8. A drain closes the program's input within --drain seconds, and kills the program 1 s later.
+-- 9. If a node has had data, a host without that data claims its id only while at least half of the
+--    nodes that have had data run with theirs, or after `hearsay live start-empty` (live.history).
+-- 10. The services serve from no other bucket than the one that has their data, unless that command
+--    has accepted it.
 -- @module live.host
 
 local children = require "live.child"
 local clusters = require "live.cluster"
 local drains = require "live.drain"
+local history = require "live.history"
 local json = require "hearsay.json"
 local keepers = require "live.keepers"
 local leases = require "live.lease"
@@ -70,7 +76,6 @@ local machine = require "hearsay.machine"
 local peers = require "live.peers"
 local programs = require "live.program"
 local relays = require "live.relay"
-local syncs = require "live.syncs"
 local urls = require "sim.base.urls"
 
 local TICK = 0.05 -- seconds between two looks at all that is not a message
@@ -87,6 +92,7 @@ local host = {}
 -- @tparam table parts
 -- @tparam claim parts.claim which has the id, see live.claim
 -- @tparam folder parts.folder see live.folders
+-- @tparam history parts.history see live.history
 -- @tparam log parts.log
 -- @tparam {string,...} parts.ids of all nodes
 -- @tparam {string,...} parts.command
@@ -99,7 +105,7 @@ function host.new(parts)
   end
   local self = setmetatable({ claim = claim, cluster = claim.cluster, id = claim.id,
     ids = parts.ids, folder = parts.folder, log = log, opts = opts, started_at = machine.now(),
-    lease = leases.new(claim, log), keeper = keepers.new(claim),
+    lease = leases.new(claim, log), keeper = keepers.new(claim), history = parts.history,
     program = programs.new(parts.command, parts.folder, claim, parts.ids, log, opts.topology),
     services = children.new(services, { NATS_URL = opts.nats }),
     cuts = {}, -- node to how many cuts drop its messages
@@ -129,16 +135,26 @@ function Host:watch_server()
   end
 end
 
--- A server that may not sync is a problem only if someone needs the services.
-function Host:follow_syncs()
-  local state = self.syncs or {}
-  local do_refuse = state.is_refusing or state.lacks_mark and self.program.uses_services or nil
-  if do_refuse and not self.do_services_refuse then
-    self.log:say("the services refuse writes: " .. syncs.REFUSAL)
-  elseif self.do_services_refuse and not state.lacks_mark then
+--- Returns what the services refuse, and why. That is a problem only if a node needs them.
+-- @treturn ?string
+function Host:services_problem()
+  local state = self.services_state
+  if not (state and (state.is_needed or self.program.uses_services)) then
+    return nil
+  elseif state.is_lost then
+    return history.loss(self.cluster.name)
+  end
+  return state.write_refusal and "writes: " .. state.write_refusal
+end
+
+function Host:log_services_problem()
+  local problem = self:services_problem()
+  if problem and problem ~= self.logged_problem then
+    self.log:say("the services refuse " .. problem)
+  elseif self.logged_problem and not problem and self.services_state then
     self.log:say("the services write again")
   end
-  self.do_services_refuse = do_refuse
+  self.logged_problem = problem
 end
 
 function Host:tend_services(now)
@@ -148,17 +164,17 @@ function Host:tend_services(now)
       self.log:say(line)
     end
     for line in services.process.out, services.process do
-      self.syncs = json.decode(line)
+      self.services_state = json.decode(line)
     end
     why = services.process:ended()
   elseif services:is_due(now) then
     why = select(2, services:start())
   end
   if why then
-    self.syncs, self.do_services_refuse = nil, nil
+    self.services_state = nil
     self.log:say(("the services: %s; they start again in %d s"):format(why, services:start_later()))
   end
-  self:follow_syncs()
+  self:log_services_problem()
 end
 
 -- Handles the end of the program. Without --restart, that is the end of the host.
@@ -189,7 +205,8 @@ end
 -- NATS drops a request that nobody has subscribed to, and a script may call the services as soon as
 -- it starts. A script that does not use them must not wait for services that fail.
 function Host:awaits_services(now)
-  return self.services.process and not self.syncs and now < self.started_at + SERVICES_START
+  return self.services.process and not self.services_state
+    and now < self.started_at + SERVICES_START
 end
 
 function Host:tend_program(now)
@@ -246,11 +263,14 @@ function Host:tick(now)
   self.relay:watch()
   self:tend_services(now)
   if self.lease.is_valid then
-    self.keeper:tick(now, self.folder)
+    self.history:follow()
+    self.keeper:tick(now, self.folder,
+      self.program:state() == "ready" and not self.program:is_catching_up())
     self.peers:set_graph(self.program:graph())
     self.peers:tick(now, self.lease.epoch, self.folder)
     self.folder:lock() -- a host that wanted the same id may have had the lock when we claimed it
-    local _, why = self.folder:write_claim(self.claim.disk, self.claim.bucket_id)
+    local _, why = self.folder:write_claim(self.claim.disk, self.claim.bucket_id,
+      self.history.origin)
     if why then
       self.log:say(why)
     end

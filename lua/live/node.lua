@@ -4,6 +4,7 @@
 local choice = require "live.choice"
 local clusters = require "live.cluster"
 local folders = require "live.folders"
+local history = require "live.history"
 local hosts = require "live.host"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
@@ -69,7 +70,7 @@ function node.main(opts)
   local function say(text)
     log:say(text)
   end
-  local bucket, why = waiting.for_bucket(opts, say)
+  local bucket, why = waiting.for_bucket(opts, say, nil, clusters.UNREADABLE)
   if not bucket then
     return not why and 0 or nil, why
   end
@@ -84,14 +85,21 @@ function node.main(opts)
   elseif root.note and not opts.id then
     say(root.note)
   end
-  local passed_over = opts.id and folders.passed_over(root, ids, opts.id)
   folder, why = waiting.retry(bucket.connection, say, function()
     return choice.take(claim, ids, root, opts.id)
   end)
   if not folder then
     return not why and 0 or nil, why
   end
-  log.id, folder.passed_over = folder.id, passed_over
+  log.id = folder.id
+  local past = history.new(bucket, folder.origin)
+  local has_looked, reason = waiting.retry(bucket.connection, say, function()
+    local failure = bucket:check() or past:follow()
+    return not failure or nil, failure and "JetStream: " .. failure, true
+  end)
+  if not has_looked then
+    return not reason and 0 or nil, reason
+  end
   if opts.id and folder.replaces and not folder:may_have_data() then
     say(("%s last ran on %s, and none of its data is in %s. It starts empty, as a replacement")
       :format(folder.id, folder.replaces, folder.data_path))
@@ -101,7 +109,7 @@ function node.main(opts)
   end
   local ok
   ok, why = hosts.new({ claim = claim, folder = folder, log = log, ids = ids, command = command,
-    opts = opts }):run()
+    opts = opts, history = past }):run()
   if not ok and command[1]:find("^[^/]*%.lua$") then
     why = ("%s. To run a script, write: -- %s %s"):format(why, program.node, command[1])
   end

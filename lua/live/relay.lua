@@ -343,7 +343,7 @@ function Relay:take_messages()
       return
     elseif line then
       self:admit(line, live.client(inbox))
-    elseif is_private and inbox then -- live.status asks for the details
+    elseif inbox and live.is_private(subject) then -- a probe, or live.status asks for the details
       connection:send(inbox, json.encode(report.of(self.host)))
     elseif is_private then
       self:take_private(text)

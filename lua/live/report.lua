@@ -27,18 +27,6 @@ function report.state_of(host)
   return state == "ready" and host.relay.is_congested and "overloaded" or state
 end
 
--- Describes another node's data on this machine, if our node started empty beside it (see
--- folders.passed_over). `status` compares the disk ids to see whether any node uses that data.
----@param folder live.Folder
----@return {id: string, disk: string?, own_disk: string?}?
-local function passed_over(folder)
-  local other = folder.passed_over
-  if other and other:exists() and other:may_have_data() then
-    return { id = other.id, disk = other.disk, own_disk = folder.disk }
-  end
-  return nil
-end
-
 -- Returns whether a script that has started has no file, so that its data is in memory or in a
 -- service. We cannot know that of another program, which may write anywhere.
 ---@param host table
@@ -82,11 +70,11 @@ function report.of(host)
     has_too_many_tasks = process and program.vitals.has_too_many_tasks,
     strangers = process and program.strangers:list(machine.now()),
     long_message_bytes = host.relay:long_message_bytes(),
-    do_services_refuse = host.do_services_refuse,
+    services_refuse = host:services_problem(),
     unread_bytes = process and program.unread or 0,
     memory_bytes = process and proc.tree_memory(process:pid()),
     host_memory_bytes = proc.memory(pid),
-    measures = program.measures:list(), passed_over = passed_over(host.folder),
+    measures = program.measures:list(),
   }
 end
 

@@ -3,6 +3,7 @@
 
 local buckets = require "live.bucket"
 local clusters = require "live.cluster"
+local history = require "live.history"
 local program = require "cli.program"
 local names = require("sim.services").names
 
@@ -31,12 +32,11 @@ end
 
 function reset.main(opts)
   local cluster, why = clusters.join(opts)
-  local ok = cluster
-  if ok then
-    ok, why = buckets.open(cluster)
+  local bucket, status, ok
+  if cluster then
+    bucket, why = buckets.open(cluster)
   end
-  local status = ok
-  if ok then
+  if bucket then
     status, why = cluster:ask("n0", { type = "live_status" }, START_TIMEOUT)
   end
   if not status or not status.node_ids then
@@ -45,8 +45,11 @@ function reset.main(opts)
   ok, why = ask_all(cluster, status.node_ids, "live_kill") -- or old values would spread again
   for _, name in ipairs(names) do
     if ok then
-      ok, why = cluster.connection:purge(name)
+      ok, why = bucket.stream:purge(name)
     end
+  end
+  if ok and history.why_refused(bucket) then
+    ok, why = history.accept_bucket(bucket)
   end
   if ok then
     ok, why = ask_all(cluster, status.node_ids, "live_reset")

@@ -13,6 +13,7 @@ local json = require "hearsay.json"
 local machine = require "hearsay.machine"
 local rules = require "live.stream_rules"
 local spaces = require "live.space"
+local values = require "live.values"
 
 local TIMEOUT = 2 -- seconds to wait for an answer
 local GATHERING = 10 -- seconds that we give a new NATS cluster to find its third server
@@ -28,19 +29,19 @@ local NO_ANSWER = "JetStream does not answer: check that most servers run, and r
 ---@field bucket string the name of the bucket
 ---@field name string
 ---@field space live.Space
+---@field values live.Values
 ---@field refused_at? number when the servers first refused three replicas
 local Stream = {}
 Stream.__index = Stream
 
 local streams = {}
 
----@param cluster table see live.cluster. Its connection uses this stream's bucket from now on
+---@param cluster table see live.cluster
 ---@return live.Stream
 function streams.of(cluster)
   local bucket = "hearsay-" .. cluster.name
-  cluster.connection:use_bucket(bucket)
-  local stream = setmetatable({ cluster = cluster, bucket = bucket, name = "KV_" .. bucket },
-    Stream)
+  local stream = setmetatable({ cluster = cluster, bucket = bucket, name = "KV_" .. bucket,
+    values = values.of(cluster.connection, bucket) }, Stream)
   stream.space = spaces.of(stream)
   return stream
 end
@@ -76,15 +77,14 @@ function Stream:info()
   return self:call("STREAM.INFO." .. self.name)
 end
 
---- Returns whether the stream's index of subjects lists a key. This is slow in NATS 2.9.15 to
---- 2.10.9, which scan all keys to answer it.
----@param key string
----@return boolean?
+--- Removes all keys that begin with a word and a dot.
+---@param word string
+---@return boolean? ok
 ---@return string? why
-function Stream:lists(key)
-  local subject = ("$KV.%s.%s"):format(self.bucket, key)
-  local info, why = self:call("STREAM.INFO." .. self.name, { subjects_filter = subject })
-  return info and (info.state.subjects or {})[subject] ~= nil, why
+function Stream:purge(word)
+  local answer, why = self:call("STREAM.PURGE." .. self.name,
+    { filter = self.values:subject(word .. ".>") })
+  return answer and true, why
 end
 
 ---@param replicas integer
@@ -179,7 +179,7 @@ end
 ---@return string? why
 ---@return boolean? is_full true if the store is full; false if we have no permission to write
 function Stream:probe()
-  return self.cluster.connection:put("ready", "")
+  return self.values:put("ready", "")
 end
 
 --- Explains why the bucket does not work, for `status`. It never creates the stream. Returns nil if

@@ -3,7 +3,7 @@
 -- STREAM.INFO.
 -- @module live.stream_rules
 
-local MIN_DUPLICATE_WINDOW_NS = 10e9 -- longer than any request; see values_put in core/live
+local MIN_DUPLICATE_WINDOW_NS = 10e9 -- longer than any request; see live.values
 
 local rules = { REPLICAS = 3 }
 
@@ -36,7 +36,7 @@ function rules.defect(config)
   return nil
 end
 
---- Returns whether writes need message ids (see connection:put). They do if the stream's leader is
+--- Returns whether writes need message ids (see live.values). They do if the stream's leader is
 --- older than NATS 2.10, which we recognise by the missing timestamp in its answer.
 ---@param info table
 ---@return boolean

@@ -58,12 +58,13 @@ end
 ---@param opts table see live.cluster
 ---@param say fun(text: string)
 ---@param say_later? fun(text: string) prints what happens to the bucket later
+---@param inboxes? string see cluster.join
 ---@return live.Bucket?
 ---@return string? why the error; nil if this program was asked to end
-function waiting.for_bucket(opts, say, say_later)
+function waiting.for_bucket(opts, say, say_later, inboxes)
   local has_tls = opts.ca or opts.nats:lower():find("tls://", 1, true)
   local cluster, reason = waiting.retry(nil, say, function()
-    local joined, why, may_retry = clusters.try_to_join(opts)
+    local joined, why, may_retry = clusters.try_to_join(opts, inboxes)
     return joined, may_retry and "NATS at " .. why or why, may_retry == true
   end, has_tls and TLS_PAUSE or PAUSE)
   if not cluster then

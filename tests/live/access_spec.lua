@@ -113,6 +113,8 @@ describe("a cluster of ./live", function()
     end
     assert.equal(20, cluster:ask("lin-kv", READ).code)
     assert.is_nil(cluster:ask("lin-tso", { type = "ts", is_probe = true }).ts)
+    assert.equal(0, cluster:live("status").status) -- no node has used the services
+    cluster:publish("hearsay-nodes.demo.lin-kv", whole("n0", WRITE))
     await_status("not healthy:\n  the services on n0 refuse writes")
     host:said("the services refuse writes")
 
@@ -174,6 +176,45 @@ describe("a cluster of ./live", function()
       local senders = client:insist("n0", { type = "senders" }).senders
       return senders:find("n1$") and (senders:gsub("^c1 ", ""))
     end))
+  end)
+
+  it("sends no value of the services to an inbox that a client can read", function()
+    local cluster, client = configured("inboxes", 1)
+    cluster:boot("a"):said(" runs\n")
+    local user, password = client.server.url:match("//(%w+):(%w+)@")
+    lab.spawn("bash " .. sh:write("listen.sh", ([[exec 3<>/dev/tcp/127.0.0.1/%s
+      printf 'CONNECT {"user":"%s","pass":"%s"}\r\nSUB _INBOX.> 1\r\nPING\r\n' >&3; exec cat <&3]])
+      :format(client.server.port, user, password)), "inboxes.out")
+    local function await_heard(text)
+      lab.await(text, function() return (sh:read("inboxes.out") or ""):find(text) end)
+    end
+    await_heard("PONG")
+    cluster:insist("lin-kv", { type = "write", key = 1, value = "sample-46" })
+    assert.equal("sample-46", cluster:insist("lin-kv", { type = "read", key = 1 }).value)
+    client:insist("n0", { type = "senders" })
+    await_heard("senders_ok")
+    assert.equal(1, select(2, sh:read("inboxes.out"):gsub("\nMSG ", "")), sh:read("inboxes.out"))
+    for _, inboxes in ipairs({ "hearsay.demo._INBOX.>", "hearsay-nodes.demo._INBOX.>" }) do
+      assert.matches("Permissions Violation for Sub", client:raw("SUB " .. inboxes .. " 1\r\n"))
+    end
+  end)
+
+  it("names the permission that the check for syncs lacks", function()
+    local cluster = machines.cluster("allowed", { nodes = 1, needs_syncs = true,
+      program = machines.NODE .. " " .. sh.root .. "/challenges/kafka_5b.lua",
+      server = "-c " .. sh:write("allowed.conf", ([[
+        jetstream { store_dir: "%s" }
+        mappings { "hearsay-nodes.syncs": "$SYS.REQ.USER.INFO" }
+        authorization { users = [{ user: a, password: a,
+          permissions: { publish: { deny: "$SYS.>" } } }] }
+        no_auth_user: a]]):format(sh:path("allowed/js"))) })
+    local REMEDY = "Allow the user of the nodes to publish to $SYS.REQ.USER.INFO"
+    cluster:boot("a"):said(REMEDY)
+    assert.matches(REMEDY, cluster:live("status").out, 1, true)
+    local refusal = cluster:ask("lin-kv", { type = "write", key = 1, value = 2 })
+    assert.equal(14, refusal.code)
+    assert.matches(REMEDY, refusal.text, 1, true)
+    assert.equal(20, cluster:ask("lin-kv", { type = "read", key = 1 }).code)
   end)
 
   it("does not start with a NATS user that lacks the private subjects", function()

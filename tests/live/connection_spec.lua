@@ -173,7 +173,7 @@ describe("the connection to NATS", function()
       return sh:write("revoked.conf", ([[
         jetstream { store_dir: "%s" }
         authorization { users = [{ user: client, password: c },
-          { user: host, password: h, permissions: { subscribe: [%s] } }] }
+          { user: host, password: h, permissions: { subscribe: %s } }] }
         no_auth_user: client]]):format(sh:path("revoked/js"), subjects))
     end
     local cluster = machines.cluster("revoked", { nodes = 1, program = ECHO,
@@ -182,7 +182,7 @@ describe("the connection to NATS", function()
     local host = cluster:boot("a")
     host:said(" runs\n")
     cluster:insist("lin-tso", { type = "ts" })
-    permit('"hearsay.>", "hearsay-nodes.>"')
+    permit('{ deny: "hearsay-nodes.demo._INBOX.>" }')
     sh:run("kill -HUP " .. cluster.server.pid)
     lab.await("a failure", function()
       return cluster:ask("lin-tso", { type = "ts" }).type == "error"

@@ -103,20 +103,11 @@ describe("a host of ./live", function()
     return hosts
   end
 
-  it("is not healthy if every machine has the wrong --id, until that is put right", function()
+  it("starts no node if every machine has the wrong --id, and leaves the data usable", function()
     local cluster = machines.cluster("swapped", { nodes = 2, program = COUNTER })
     machines.stop(boot_named(cluster, "a", "b"), "KILL")
-    local hosts = boot_named(cluster, "b", "a")
-    local ran = cluster:live("status")
-    assert.equal(1, ran.status)
-    assert.matches("every node started empty.*: n0 beside n1, n1 beside n0", ran.out)
-    sh:run("mv a/store/live/demo/n0 away", { cwd = sh:path("swapped") })
-    assert.equal(0, cluster:live("status").status)
-    sh:run("mv away a/store/live/demo/n0", { cwd = sh:path("swapped") })
-
-    machines.stop(hosts, "KILL")
-    sh:run("rm -r a/store/live/demo/n1 b/store/live/demo/n0 [ab]/store/live/demo/*.claim",
-      { cwd = sh:path("swapped") })
+    machines.stop({ cluster:boot("b", "--id n0"):said("waits for its data"),
+      cluster:boot("a", "--id n1"):said("waits for its data") }, "KILL")
     boot_named(cluster, "a", "b")
     lab.await("the adds", function() return cluster:ask("n0", { type = "read" }).value == 4 end)
     assert.equal(0, cluster:live("status").status)
@@ -131,7 +122,6 @@ describe("a host of ./live", function()
         sh:run(("rm -rf %s/store/live/demo/%s*"):format(place, id), { cwd = sh:path(name) })
         cluster:insist(cluster:boot(place, "--id " .. id):id(), { type = "add", delta = 1 })
       end
-      assert.equal("n0", cluster:ask("n1", { type = "live_status" }).passed_over.id)
       assert.equal(0, cluster:live("status").status)
     end)
   end

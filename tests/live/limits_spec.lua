@@ -73,9 +73,15 @@ describe("./live", function()
       options or ""), self.server and self.server.port)
   end
 
+  -- Starts a host in the spec's folder, since its claim file must not outlive its server.
+  function Cluster:spawn(options, arguments, file)
+    local command = ("cd %s && exec %s/live node --cluster %s %s -- %s/node %s")
+      :format(sh.folder, sh.root, self.name, options, sh.root, arguments)
+    return lab.spawn(("NATS_URL=%s sh -c %s"):format(self.url, shell.quote(command)), file)
+  end
+
   function Cluster:run()
-    self.pid = lab.spawn(("NATS_URL=%s ./live node --cluster %s --nodes 1 --allow-faults %s")
-      :format(self.url, self.name, "--allow-unsynced -- ./node " .. script), self.name .. ".out")
+    self.pid = self:spawn("--nodes 1 --allow-faults --allow-unsynced", script, self.name .. ".out")
     self:await()
   end
 
@@ -124,8 +130,7 @@ describe("./live", function()
       end)
     end
     for _, id in ipairs({ "n0", "n1" }) do
-      lab.spawn(("./live node --nats %s --cluster rejoin --nodes 2 --id %s --restart -- ./node %s")
-        :format(cluster.url, id, filled .. " durable=false"),
+      cluster:spawn("--nodes 2 --restart --id " .. id, filled .. " durable=false",
         id == "n0" and "rejoin.out" or "rejoin.n1")
     end
     await("n0", 0)
@@ -199,8 +204,10 @@ describe("./live", function()
     sh:run("rm -r " .. sh:path("lost/js"))
     cluster:serve()
     cluster:await()
-    cluster:said("the server has lost the cluster's values")
-    assert.equal(20, read().code)
+    cluster:said("NATS has another bucket")
+    assert.equal(14, read().code)
+    assert.equal(0, cluster:live("reset").status)
+    lab.await("the services", function() return read().code == 20 end)
     assert.equal("write_ok", cluster:ask("lin-kv", { type = "write", key = "x", value = 2 }).type)
     assert.matches("has its 1 nodes", cluster:live("node --nodes 1 -- true").err)
   end)
@@ -233,6 +240,7 @@ describe("./live", function()
     lab.await("the node's end", function() return not cluster:ask("lin-kv", { type = "read" }) end)
     assert.matches('"purged"', cluster:publish("$JS.API.STREAM.PURGE.KV_hearsay-formats", "",
       "_INBOX.1"))
+    sh:run("rm -r " .. sh:path("store/live/formats")) -- format 1 had no claim files
     put("lin-kv.227822", "[1,2]") -- the key "x"
     cluster:run()
     assert.same({ 1, 2 }, cluster:ask("lin-kv", { type = "read", key = "x" }).value)

@@ -83,7 +83,7 @@ function commands.find(name)
   if not lists.contains(commands.names, name) then
     return nil
   end
-  local command = require(commands.folder .. name)
+  local command = require(commands.folder .. name:gsub("%-", "_"))
   command.name = name
   return command
 end

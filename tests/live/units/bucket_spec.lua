@@ -8,13 +8,11 @@ describe("a bucket", function()
   local buckets = assert(loadfile("lua/live/bucket.lua", "t", env))()
 
   local function open(stored, put, lists)
-    local bucket = buckets.new({ name = "demo", connection = {
-      get = function() return stored, stored and 1 end,
-      put = put,
-      max_payload = function() return 1 << 20 end,
-    } })
-    bucket.info, bucket.check = { config = { num_replicas = 1 } }, function() end
-    bucket.stream.lists = lists or function() return false end
+    local bucket = buckets.new({ name = "demo",
+      connection = { max_payload = function() return 1 << 20 end } })
+    bucket.info = { config = { num_replicas = 1 } }
+    bucket.stream.values = { get = function() return stored, stored and 1 end, put = put,
+      lists = lists or function() return false end }
     return bucket
   end
 
@@ -41,8 +39,8 @@ describe("a bucket", function()
 
   it("reads a key that another host has just created", function()
     local bucket = open()
-    function bucket.stream.lists()
-      bucket.connection.get = function() return "7", 1 end
+    function bucket.stream.values.lists()
+      bucket.stream.values.get = function() return "7", 1 end
       return true
     end
     assert.same({ "7", 1 }, { bucket:get("key") })
@@ -64,6 +62,13 @@ describe("a bucket", function()
   it("calls a key missing only after a write, even if the store is full", function()
     assert.same({}, read(nil, function() return 1 end))
     assert.is_nil(read(nil, function() return nil, "full", true end))
+  end)
+
+  it("acknowledges no write to a bucket that has replaced the one which it knows", function()
+    local revisions = { 41, 42, 3 }
+    local bucket = open(nil, function() return table.remove(revisions, 1) end)
+    assert.same({ {}, {} }, { write(bucket), (write(bucket)) })
+    assert.matches("has been replaced", select(2, write(bucket)).text)
   end)
 
   it("logs a full store once a minute", function()

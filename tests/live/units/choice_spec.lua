@@ -101,6 +101,7 @@ describe("the choice of an id in live", function()
     world:put("formed", "2")
     world:hold("n0", "d0", "ready")
     world:hold("n1", "d1")
+    world:put("data.n0", "d0")
     world:put("data.n1", "d1")
     assert.matches("^the cluster demo has run before, .* one of: n1$", choose())
     world.failures["get data.n0"] = "timeout"
@@ -109,7 +110,10 @@ describe("the choice of an id in live", function()
     assert.same({ "n1", "other" }, { choose("n1"), folder.replaces })
     folder:unlock()
     folder:give_up()
-    world:hold("n1", "d2") -- that disk has never had data
+    world:hold("n0", "d3", "ready") -- these disks have never had data
+    world:hold("n1", "d2")
+    world:put("data.n0", "")
+    world:put("data.n1", "")
     assert.equal("n1", choose())
   end)
 

@@ -38,24 +38,6 @@ describe("the folders of live", function()
       { root("a.lua", "--data", "/db") })
   end)
 
-  it("find the data of another id only beside a node that has never run here", function()
-    local place = { path = "store", keeps_data = true, own = "/db", is_script = true }
-    local function passed_over()
-      return (folders.passed_over(place, { "n0", "n1", "n2" }, "n0") or {}).id
-    end
-    world.folders["/db/n0"], world.folders["/db/n1"], world.folders["/db/n2"] = true, true, true
-    world.files["/db/n1/log"], world.folders["store/n2"] = "of another cluster", true
-    assert.is_nil(passed_over())
-    world.files["/db/n2/log"] = "data"
-    assert.equal("n2", passed_over())
-    world.folders["store/n0"] = true
-    assert.is_nil(passed_over())
-    world.folders["store/n0"], world.files["/db/n0/log"] = nil, "data"
-    assert.is_nil(passed_over())
-    world.files["/db/n0/log"], place.keeps_data = nil, false
-    assert.equal("n2", passed_over())
-  end)
-
   it("keep claim files with the data once they are there", function()
     world.folders["/db/.live/demo"] = true
     assert.same(BESIDE_DATA, root("a.lua", "--data", "/db"))

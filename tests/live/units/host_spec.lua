@@ -13,9 +13,10 @@ describe("a host of live", function()
       end }
     end
     world:folder("n0", { disk = "d1" })
-    host = world:require("live.host").new({ claim = world:claim("n0"), log = world.log,
+    local claim = world:claim("n0")
+    host = world:require("live.host").new({ claim = claim, log = world.log,
       folder = world:require("live.folders").of({ path = "store" }, "n0"), ids = { "n0", "n1" },
-      command = { "mine" }, opts = {} })
+      command = { "mine" }, opts = {}, history = world:require("live.history").new(claim.bucket) })
     host.lease:update(world.now, 1)
   end)
 
@@ -321,6 +322,23 @@ describe("a host of live", function()
     assert.is_nil(record(5))
     host.claim.bucket.id = "another"
     assert.equal("d1", record(5))
+  end)
+
+  it("invariant 9: records the files of a replacement only once it has caught up", function()
+    world.files["store/n0/log"], host.folder.replaces = "", "other"
+    host.keeper:tick(world.now, host.folder, false)
+    assert.is_nil(world.values["data.n0"])
+    host.keeper:tick(world.now, host.folder, true)
+    assert.equal("d1", world.values["data.n0"])
+  end)
+
+  it("needs the services only once a node has used them", function()
+    host.services_state = { write_refusal = "no mark" }
+    assert.is_nil(host:services_problem())
+    host.services_state.is_needed = true
+    assert.equal("writes: no mark", host:services_problem())
+    host.services_state, host.program.uses_services = { is_lost = true }, true
+    assert.matches("^all requests, since NATS has lost", host:services_problem())
   end)
 
   it("invariant 6: gives up a provisional id if the cluster has run before", function()

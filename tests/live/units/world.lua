@@ -13,6 +13,9 @@ World.__index = World
 local Connection = {}
 Connection.__index = Connection
 
+local Values = {}
+Values.__index = Values
+
 local worlds = {}
 
 function Connection:server()
@@ -21,7 +24,6 @@ end
 
 function Connection.reconnects() return 0 end
 function Connection.max_payload() return 1 << 20 end
-function Connection.use_bucket() end
 
 function Connection:subscribe(subject)
   if self.world.failures.subscribe then
@@ -68,7 +70,9 @@ function Connection:ask(subject, _, seconds)
   return json.encode({ state = presence })
 end
 
-function Connection:get(key)
+function Values.lists() return false end
+
+function Values:get(key)
   local world = self.world
   if world.failures["get " .. key] then
     return nil, world.failures["get " .. key]
@@ -76,7 +80,7 @@ function Connection:get(key)
   return world.values[key], world.revisions[key]
 end
 
-function Connection:put(key, value, revision)
+function Values:put(key, value, revision)
   local world = self.world
   if world.failures["put " .. key] then
     return nil, world.failures["put " .. key]
@@ -200,6 +204,8 @@ function worlds.new()
   world.log = { say = function(_, text) table.insert(world.said, text) end }
   world.modules = {
     ["live.core"] = fake_core(world),
+    ["live.values"] = { of = function() return setmetatable({ world = world }, Values) end },
+    ["cli.program"] = { live = "live" },
     ["live.token"] = function()
       tokens = tokens + 1
       return ("f%d"):format(tokens)

@@ -1,0 +1,108 @@
+-- #slow
+-- A cluster that has had data never begins an empty history by itself.
+
+local shell = dofile("tests/helpers/shell.lua")
+
+describe("a cluster of ./live that has had data", function()
+  if not os.execute("[ -x live ] && command -v nats-server >/dev/null") then
+    pending("skipped: there is no ./live or no nats-server")
+    return
+  end
+
+  local sh = shell.open(teardown)
+  local lab = dofile("tests/live/lab.lua")(sh)
+  local machines = dofile("tests/live/machines.lua")(sh, lab)
+  after_each(lab.close)
+
+  local function script(name)
+    return ("%s %s/challenges/%s.lua"):format(machines.NODE, sh.root, name)
+  end
+
+  it("does not serve from empty folders, until an operator allows that once", function()
+    local cluster = machines.cluster("disks", { nodes = 2, program = script("g_counter_4") })
+    local function boot(place)
+      return { cluster:boot(place .. 0, "--id n0"), cluster:boot(place .. 1, "--id n1") }
+    end
+    local function boot_in_vain(place)
+      local hosts = boot(place)
+      hosts[1]:said("waits for its data"):said("live start-empty n0\n")
+      hosts[2]:said("waits for its data")
+      assert.equal(1, cluster:live("status", "--timeout 0.2").status)
+      return hosts
+    end
+    local function add(hosts)
+      for _, host in ipairs(hosts) do
+        cluster:insist(host:id(), { type = "add", delta = 1 })
+      end
+      return hosts
+    end
+    local function await_sum(sum)
+      lab.await("the sum", function() return cluster:ask("n0", { type = "read" }).value == sum end)
+    end
+
+    local hosts = add(boot("real"))
+    await_sum(2)
+    assert.matches("n1 runs", cluster:live("start-empty", "n1").err)
+    machines.stop(hosts, "KILL")
+    machines.stop(boot_in_vain("empty"), "KILL")
+    hosts = add(boot("real"))
+    await_sum(4)
+    machines.stop(hosts, "KILL")
+
+    hosts = boot_in_vain("empty")
+    assert.equal(254, cluster:live("start-empty").status)
+    assert.equal(254, cluster:live("start-empty", "n0 all").status)
+    assert.equal("n0 n1 may start empty, once\n", cluster:live("start-empty", "n0 n1").out)
+    add(hosts)
+    await_sum(2)
+    machines.stop(hosts, "KILL")
+    boot_in_vain("another")
+  end)
+
+  it("gives out no offset again if NATS starts in another folder", function()
+    local cluster = machines.cluster("bucket", { nodes = 1, program = script("kafka_5b") })
+    local SEND = { type = "send", key = "k", msg = 1 }
+    local host = cluster:boot("a")
+    local function restart(folder)
+      machines.stop({ host }, "KILL")
+      lab.stop(cluster.server)
+      cluster:serve("-js -sd " .. sh:path("bucket/" .. folder))
+      host = cluster:boot("a"):said(" runs\n")
+    end
+    local function check_refusal()
+      host:said("the services refuse all requests")
+      assert.equal(14, cluster:ask("n0", SEND).code)
+      assert.equal(14, cluster:ask("lin-tso", { type = "ts" }).code)
+      assert.matches("not healthy:\n  the services on n0 refuse all requests, since NATS has lost",
+        cluster:live("status").out)
+    end
+
+    local first = cluster:insist("n0", SEND).offset
+    restart("wrong")
+    check_refusal()
+    restart("wrong")
+    check_refusal()
+    restart("js")
+    assert.equal(first + 1, cluster:insist("n0", SEND).offset)
+
+    restart("wrong")
+    assert.equal(0, cluster:live("start-empty", "services").status)
+    assert.equal(first, cluster:insist("n0", SEND).offset)
+    restart("third")
+    check_refusal()
+  end)
+
+  it("notices a bucket that is deleted while it runs, and is healthy if it uses none", function()
+    local cluster = machines.cluster("deleted", { nodes = 2, program = script("echo_1") })
+    local WRITE = { type = "write", key = 1, value = 2 }
+    cluster:boot_all({ "a", "b" })
+    for _ = 1, 20 do
+      cluster:insist("lin-kv", WRITE)
+    end
+    cluster:publish("$JS.API.STREAM.DELETE.KV_hearsay-demo", "", "_INBOX.1")
+    for _ = 1, 20 do
+      assert.equal("error", cluster:ask("lin-kv", WRITE).type)
+    end
+    lab.await("health", function() return cluster:live("status").status == 0 end)
+  end)
+end)
