@@ -187,7 +187,8 @@ local function publish(self, dest, line, body)
 end
 
 --- What to do about a reply that is too long.
-cluster.LONG_REMEDY = "Raise max_payload in nats.conf, or let the script send less at once"
+cluster.LONG_REMEDY = "Raise max_payload in nats.conf and restart NATS, or let the script send "
+  .. "less at once"
 
 --- Returns the body of the error that replaces a reply which is too long.
 -- @tparam string why the reply's length and the limit

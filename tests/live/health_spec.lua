@@ -85,7 +85,8 @@ describe("the status of ./live", function()
     for i = 1, 2 do
       cluster:insist("n0", { type = "broadcast", message = i .. ("x"):rep(5000) })
     end
-    assert.matches("Raise max_payload", cluster:ask("n0", { type = "read" }).text)
+    assert.matches("Raise max_payload in nats.conf and restart NATS",
+      cluster:ask("n0", { type = "read" }).text)
     await_status(cluster, "not healthy:\n  n0 could not send a message of 10%d+ bytes.*max_payload")
   end)
 
