@@ -256,7 +256,7 @@ function Cluster:ask(id, body, seconds, is_private)
   if is_nobody and id == cluster.ANY then
     return nil, ("no node of the cluster %s is ready"):format(self.name), true
   elseif not answer then
-    return nil, is_nobody and ("there is no %s in the cluster %s"):format(id, self.name)
+    return nil, is_nobody and ("%s is not running in the cluster %s"):format(id, self.name)
       or ("%s did not reply: %s"):format(id, why), is_nobody
   end
   local reply = json.decode(answer, false, true)

@@ -259,7 +259,7 @@ describe("a cluster of ./live", function()
     local server = configured("named", 1).server
     local ran = sh:run(("NATS_URL=%s ./live ask --nats nats://127.0.0.1:%s n0 '{}'")
       :format(server.url, server.port))
-    assert.matches("there is no n0", ran.err)
+    assert.matches("n0 is not running", ran.err)
   end)
 
   it("logs in with any character in a password or a token, and never prints it", function()
@@ -278,11 +278,11 @@ describe("a cluster of ./live", function()
     local port = lab.serve("odd", "-c " .. sh:write("odd.conf",
       ("authorization { users: [ %s ] }"):format(table.concat(users, ", ")))).port
     for i, password in ipairs(passwords) do
-      assert.matches("there is no n0", try(("u%d:%s"):format(i, password), port))
+      assert.matches("n0 is not running", try(("u%d:%s"):format(i, password), port))
       assert.matches("Authorization Violation", try("nobody:" .. password, port))
     end
     port = lab.serve("token", [[--auth 'madeup%"x']]).port
-    assert.matches("there is no n0", try('madeup%"x', port))
+    assert.matches("n0 is not running", try('madeup%"x', port))
     assert.not_matches("madeup", sh:run("NATS_URL=nats://me:madeup ./live status").err)
   end)
 end)

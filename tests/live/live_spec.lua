@@ -153,7 +153,8 @@ describe("./live", function()
       return sh:run(("NATS_URL=tls://%s:%s ./live ask n0 '{}' %s"):format(place, port, options)).err
     end
     local ca = "--ca " .. sh:path("cert.pem")
-    assert.equal("hearsay: there is no n0 in the cluster demo\n", reply("bob:secret@localhost", ca))
+    assert.equal("hearsay: n0 is not running in the cluster demo\n",
+      reply("bob:secret@localhost", ca))
     assert.matches("Authorization Violation", reply("localhost", ca))
     assert.matches("SSL", reply("bob:secret@localhost", ""))
   end)

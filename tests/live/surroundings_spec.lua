@@ -133,7 +133,7 @@ describe("the surroundings of a host:", function()
       .. "-keyout key.pem -out cert.pem"):format(sh.folder))
     for value, text in pairs({ ["true, timeout: 30"] = "Timeout.*handshake_first: true",
       ["true, timeout: 0.3"] = "handshake_first: true", -- the server gives up before we do
-      ["auto, timeout: 30"] = "there is no n0" }) do
+      ["auto, timeout: 30"] = "n0 is not running" }) do
       local server = lab.serve("first", "-c " .. sh:write("tls.conf",
         ("tls { cert_file: %q, key_file: %q, handshake_first: %s }"):format(sh:path("cert.pem"),
           sh:path("key.pem"), value)))
