@@ -206,8 +206,13 @@ function Stream:problem()
     return ("the store of the bucket %s is full: raise the stream's max_msgs"):format(self.bucket)
   end
   local limit = self.space:shortage(0, NEARLY_FULL)
-  return limit and ("the store of the bucket %s is full, or nearly: raise %s")
-    :format(self.bucket, limit.name)
+  if limit then
+    return ("the store of the bucket %s is full, or nearly: raise %s")
+      :format(self.bucket, limit.name)
+  end
+  local absent = rules.absent_servers(info)
+  return absent[1] and ("the NATS server %s is down or cut off: bring it back before another fails")
+    :format(table.concat(absent, " and "))
 end
 
 return streams

@@ -4,6 +4,7 @@
 -- @module live.stream_rules
 
 local MIN_DUPLICATE_WINDOW_NS = 10e9 -- longer than any request; see live.values
+local SILENT_NS = 10e9 -- a replica sends its leader a sign of life every second
 
 local rules = { REPLICAS = 3 }
 
@@ -67,6 +68,22 @@ function rules.risks(info)
     table.insert(risks, "a duplicate_window below 10 s, so NATS 2.9 may accept conflicting writes")
   end
   return risks
+end
+
+--- Returns the names of the servers that have a replica of the stream, but are out of reach of its
+--- leader. A replica that only lags is not among them.
+---@param info table
+---@return string[]
+function rules.absent_servers(info)
+  local names = {}
+  for _, replica in ipairs(info.cluster and info.cluster.replicas or {}) do
+    local was_never_heard = replica.active == 0 and not replica.current
+    if replica.offline or was_never_heard or replica.active > SILENT_NS then
+      table.insert(names, replica.name)
+    end
+  end
+  table.sort(names)
+  return names
 end
 
 return rules

@@ -241,8 +241,9 @@ describe("the connection to NATS", function()
     local host = cluster:boot("a", CA):said(" runs\n")
     lab.stop(servers[1])
     host:said("connected to tls://127.0.0.1:")
-    lab.await("a healthy node", function()
-      return sh:run(place(servers[2]) .. " ./live status" .. CA).status == 0
+    lab.await("a node that lacks only that server", function()
+      return sh:run(place(servers[2]) .. " ./live status" .. CA).out
+        :find("not healthy:\n  the NATS server s1 is down[^\n]*\n$")
     end)
   end)
 end)
