@@ -55,6 +55,9 @@ static int start(struct sync_thread *t)
   return result;
 }
 
+/* A sync that follows the previous one this closely is for changes that have waited for that one. */
+enum { GAP_US = 50000 };
+
 int sync_thread_begin(struct sync_thread *t, struct error *e)
 {
   struct all_syncs *all = t->all;
@@ -69,7 +72,9 @@ int sync_thread_begin(struct sync_thread *t, struct error *e)
   if (result != 0)
     return error_set(e, "cannot start a thread: %s", strerror(result));
   t->is_under_way = true;
-  t->began_us = system_clock_us(CLOCK_MONOTONIC);
+  const int64_t now_us = system_clock_us(CLOCK_MONOTONIC);
+  t->awaited_us = t->ended_us != 0 && now_us - t->ended_us < GAP_US ? t->began_us : now_us;
+  t->began_us = now_us;
   t->earlier = all->under_way;
   all->under_way = t;
   order(t, &t->must_sync);
@@ -83,6 +88,7 @@ static void forget_sync(struct sync_thread *t)
     link = &(*link)->earlier;
   *link = t->earlier;
   t->is_under_way = false;
+  t->ended_us = system_clock_us(CLOCK_MONOTONIC);
 }
 
 bool sync_thread_end(struct sync_thread *t)
@@ -153,12 +159,11 @@ void all_syncs_complete(struct all_syncs *all)
   (void)complete_some(all);
 }
 
-int64_t all_syncs_age_us(const struct all_syncs *all)
+int64_t all_syncs_since_us(const struct all_syncs *all)
 {
-  const struct sync_thread *oldest = all->under_way;
-  if (oldest == nullptr)
-    return 0;
-  while (oldest->earlier != nullptr)
-    oldest = oldest->earlier;
-  return system_clock_us(CLOCK_MONOTONIC) - oldest->began_us;
+  int64_t since_us = INT64_MAX;
+  for (const struct sync_thread *t = all->under_way; t != nullptr; t = t->earlier)
+    if (t->awaited_us < since_us)
+      since_us = t->awaited_us;
+  return since_us;
 }

@@ -32,6 +32,8 @@ struct sync_thread {
   /* private */
   bool has_started, is_under_way;
   int64_t began_us;
+  int64_t ended_us;
+  int64_t awaited_us;          /* since when a change may have waited for the sync under way */
   struct sync_thread *earlier; /* the next in the list `under_way` */
   pthread_t thread;
   pthread_mutex_t lock; /* of the fields below */
@@ -58,7 +60,8 @@ void all_syncs_free(struct all_syncs *all);
 /* Calls `ended` for finished syncs. Never waits. */
 void all_syncs_complete(struct all_syncs *all);
 
-/* Returns how long the oldest unfinished sync has lasted, or 0 if there is none. */
-int64_t all_syncs_age_us(const struct all_syncs *all);
+/* Returns since when a change may have waited for an unfinished sync, on the monotonic clock, or
+ * INT64_MAX. A change that comes during a sync waits for that one, and then for its own. */
+int64_t all_syncs_since_us(const struct all_syncs *all);
 
 #endif

@@ -11,7 +11,7 @@ local lists = require "sim.base.lists"
 local releases = require "live.releases"
 local sorted = require "hearsay.sorted"
 
-local HUNG_SYNC = 8 -- seconds; clients have given up by then, and a merely slow disk has not
+local CLIENT_TIMEOUT = 5 -- seconds that `ask` and Maelstrom's clients wait for a reply
 
 -- What to do about a node that is not ready, unless the node gives a reason of its own.
 local REMEDIES = {
@@ -70,7 +70,7 @@ local function problems_of(node, by_id)
     table.insert(problems, id .. " refuses new data, since its memory is full: remove data, or "
       .. "raise --max-memory")
   end
-  if (node.sync_age_seconds or 0) >= HUNG_SYNC then
+  if (node.sync_age_seconds or 0) >= CLIENT_TIMEOUT then
     table.insert(problems, ("%s has waited %d s for a sync: check its disk")
       :format(id, node.sync_age_seconds))
   end

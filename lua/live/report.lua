@@ -65,7 +65,7 @@ function report.of(host)
     refused = counts.refused + program.refused, dropped = host.relay.drops.total,
     unheard = json.array(host.peers.hearing:unheard()),
     reconnects = host.cluster.connection:reconnects(),
-    sync_age_seconds = process and program.vitals.sync_age_seconds,
+    sync_age_seconds = process and program.vitals:longest_wait(machine.now()),
     is_memory_full = process and program.vitals.is_memory_full,
     has_too_many_tasks = process and program.vitals.has_too_many_tasks,
     strangers = process and program.strangers:list(machine.now()),

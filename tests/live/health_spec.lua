@@ -136,7 +136,7 @@ describe("the status of ./live", function()
     await_health(cluster)
   end)
 
-  it("shows a sync that hangs", function()
+  it("shows replies that wait too long, although each single sync is short enough", function()
     if not os.execute("command -v strace >/dev/null") then
       return pending("skipped: there is no strace")
     end
@@ -144,14 +144,16 @@ describe("the status of ./live", function()
     local pid = cluster:boot("a"):said(" runs\n"):program_pid()
     cluster:insist("n0", { type = "send", key = "k", msg = 1 })
     local strace = lab.spawn("strace -f -e trace=fsync,fdatasync "
-      .. "-e inject=fsync,fdatasync:delay_enter=600s -p " .. pid, "strace.out")
+      .. "-e inject=fsync,fdatasync:delay_enter=3500ms -p " .. pid, "strace.out")
     local said = lab.await("strace", function()
       return (sh:read("strace.out") or ""):match("[^\n]*\n")
     end)
     if not said:find("attached") then
       return pending("skipped: " .. said)
     end
-    cluster:live("ask", [[--timeout 0.1 n0 '{"type":"send","key":"k","msg":2}']])
+    for _ = 1, 2 do -- the second reply waits for two syncs
+      cluster:live("ask", [[--timeout 0.1 n0 '{"type":"send","key":"k","msg":2}']])
+    end
     await_status(cluster, "n0 has waited %d+ s for a sync: check its disk")
     sh:run("kill -KILL " .. strace)
     await_health(cluster)

@@ -27,6 +27,17 @@ describe("the health of a live cluster", function()
       judge({ n0 = { graph = "total" }, n1 = { graph = "total" } }).problems)
   end)
 
+  it("is bad while replies wait as long as a client does, and for 10 s after that", function()
+    local vitals = world:require("live.vitals").new()
+    local function is_healthy(now)
+      return judge({ n0 = { sync_age_seconds = vitals:longest_wait(now) } }).is_healthy
+    end
+    vitals:note_wait(100, 5)
+    assert.is_false(is_healthy(120))
+    vitals:note_wait(121, 3)
+    assert.same({ false, true }, { is_healthy(130), is_healthy(132) })
+  end)
+
   it("takes a peer for a stranger only if it runs another script", function()
     local n0 = { script = "a", strangers = { "n1" } }
     assert.is_true(judge({ n0 = n0, n1 = { script = "a" } }).is_healthy)
