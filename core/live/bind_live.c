@@ -5,6 +5,7 @@
 #include "live/live.h"
 #include "live/messages.h"
 #include "live/rules.h"
+#include "node/live_protocol.h"
 #include "node/statement.h"
 #include "wire/envelope.h"
 
@@ -132,7 +133,8 @@ static void push_measure(lua_State *L, const struct statement *s)
  * @tparam string line
  * @treturn ?string its text for the log; nil if it is only a statement
  * @treturn ?table the typed fact that it has for the live host, with `kind` and that kind's fields.
- *   A measure has the kind "measure", and the strings `name` and `value` */
+ *   A measure has the kind "measure", and the strings `name` and `value`. A record of the
+ *   first protocol, whose nodes do not check the host's, has the kind "other protocol" */
 static int diagnostic(lua_State *L)
 {
   const struct diagnostic d = statement_receive(bind_check_slice(L, 1));
@@ -147,6 +149,12 @@ static int diagnostic(lua_State *L)
     return 1;
   if (d.statement.kind == STATEMENT_MEASURE) {
     push_measure(L, &d.statement);
+    return 2;
+  }
+  if (d.statement.kind == STATEMENT_HAS && !d.has_text) {
+    lua_createtable(L, 0, 1);
+    lua_pushliteral(L, "other protocol");
+    lua_setfield(L, -2, "kind");
     return 2;
   }
   const struct declaration_kind *kind = declaration_kind_of(&d.statement);
@@ -197,6 +205,10 @@ int bind_live(lua_State *L)
   lua_setfield(L, -2, "PRIVATE_PREFIX");
   lua_pushliteral(L, MEASURES_VARIABLE);
   lua_setfield(L, -2, "MEASURES_VARIABLE");
+  lua_pushliteral(L, LIVE_PROTOCOL);
+  lua_setfield(L, -2, "PROTOCOL");
+  lua_pushliteral(L, LIVE_PROTOCOL_REFUSAL);
+  lua_setfield(L, -2, "PROTOCOL_REFUSAL");
   bind_base64(L);
   bind_files(L);
   bind_os(L);

@@ -460,7 +460,10 @@ end
 function Relay:take_output()
   local program = self.host.program
   local process = program.child.process
-  program:take_diagnostics()
+  local refusal = program:take_diagnostics()
+  if refusal then
+    return refusal
+  end
   for line, tail, length in process.out, process do
     if tail then
       self:take_long_line(line, tail, length)

@@ -106,6 +106,21 @@ describe("the status of ./live", function()
     assert.equal(0, json.decode(ran.out).net.servers["send-count"], ran.err)
   end)
 
+  it("shows a node that is of another release than its host", function()
+    local cluster = machines.cluster("releases", { nodes = 1,
+      program = "env HEARSAY_MEASURES=1 " .. ECHO })
+    local host = cluster:boot("a", "--restart"):said("are of different releases")
+    await_status(cluster, "n0 is down")
+    assert.not_matches(" runs\n", host:log())
+    machines.stop({ host }, "KILL")
+
+    -- A node of 0.19.0 does not check, but begins with this record.
+    cluster.program = "sh " .. sh:write("earlier.sh",
+      [[printf ':0: \036hearsay: has use for pokes\037 = 1\n' >&2; exec ]] .. ECHO)
+    cluster:boot("a", "--restart")
+    await_status(cluster, "n0 is down: the live host and its node are of different releases")
+  end)
+
   it("shows a frozen script that has no request", function()
     local cluster = machines.cluster("frozen", { program = ECHO, nodes = 1 })
     local pid = cluster:boot("a"):said(" runs\n"):program_pid()

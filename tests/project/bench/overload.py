@@ -176,7 +176,7 @@ def limit_memory():
 
 
 def run(program, case):
-    env = dict(os.environ, HEARSAY_MEASURES="1") if case.is_live else None
+    env = dict(os.environ, HEARSAY_MEASURES="2") if case.is_live else None
     with tempfile.TemporaryDirectory() as folder:
         node = subprocess.Popen([os.path.abspath(program), "--data", folder, SCRIPT] + case.args.split(),
                                 bufsize=0, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
