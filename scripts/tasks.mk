@@ -9,7 +9,7 @@
   test-checked test-fuzz playground site test-site docs figures bench bench-guard bench-steady \
   bench-large variant-tables test-planted-bugs test-raft-libraries test-false-alarms test-recovery \
   test-mutants test-combinations test-faults test-checkers test-typos test-crashes test-soak test-nats \
-  test-reboots test-multi-host test-cut-links test-compatibility test-upgrade test-determinism test-valgrind dist \
+  test-reboots test-multi-host test-cut-links test-restore test-compatibility test-upgrade test-determinism test-valgrind dist \
   tarball rockspec cross test-debian test-dist fuzz-programs
 
 # These store runs, and do not go through scripts/env, which says why this is set.
@@ -311,6 +311,11 @@ test-multi-host: ## run the challenges on five hosts with real servers, in names
 	@scripts/deps build live wasm go
 	@$(MAKE) -s all
 	@. scripts/env && scripts/isolated tests/live/hosts run ./node --lua tests/live/main.lua "$(ONLY)"
+
+test-restore: ## restore a backup on three empty hosts with real servers, in namespaces, with a kill in each step
+	@scripts/deps build test live
+	@$(MAKE) -s all
+	@. scripts/env && scripts/isolated tests/live/hosts run busted tests/live/restore_kills_spec.lua
 
 test-cut-links: ## cut the links between three hosts with real servers, in namespaces, and check status and data
 	@scripts/deps build live

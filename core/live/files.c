@@ -190,10 +190,75 @@ static int replace(lua_State *L)
   return luaL_fileresult(L, sync_parent(path) == 0, nullptr);
 }
 
+static int close_stream(lua_State *L)
+{
+  const luaL_Stream *stream = luaL_checkudata(L, 1, LUA_FILEHANDLE);
+  return luaL_fileresult(L, fclose(stream->f) == 0, nullptr);
+}
+
+/* Pushes a file of Lua's io library for the path at index 1, or the results of a failed io.open. */
+static int push_stream(lua_State *L, int flags, const char *mode)
+{
+  const char *path = luaL_checkstring(L, 1);
+  luaL_Stream *stream = lua_newuserdatauv(L, sizeof *stream, 0);
+  *stream = (luaL_Stream){};
+  luaL_setmetatable(L, LUA_FILEHANDLE);
+  const int fd = open(path, flags | O_CLOEXEC, 0600);
+  if (fd < 0)
+    return luaL_fileresult(L, 0, path);
+  stream->f = fdopen(fd, mode);
+  if (stream->f == nullptr) {
+    close_keeping_errno(fd);
+    return luaL_fileresult(L, 0, path);
+  }
+  stream->closef = close_stream;
+  return 1;
+}
+
+/*** Opens a file for reading, as io.open does. Programs that start later do not inherit it.
+ * @tparam string path
+ * @return as io.open */
+static int open_file(lua_State *L)
+{
+  return push_stream(L, O_RDONLY, "rb");
+}
+
+/*** Creates a private file, and opens it for writing. It fails if the path exists.
+ * @tparam string path
+ * @return as io.open */
+static int create_file(lua_State *L)
+{
+  return push_stream(L, O_WRONLY | O_CREAT | O_EXCL, "wb");
+}
+
+/*** Makes the content of an open file durable. Its name needs `rename`.
+ * @tparam file file
+ * @treturn[1] boolean true
+ * @treturn[2] nil
+ * @treturn[2] string why not */
+static int sync_file(lua_State *L)
+{
+  const luaL_Stream *stream = luaL_checkudata(L, 1, LUA_FILEHANDLE);
+  luaL_argcheck(L, stream->closef != nullptr, 1, "the file is closed");
+  return luaL_fileresult(L, fflush(stream->f) == 0 && system_sync(fileno(stream->f)) == 0, nullptr);
+}
+
+/*** Renames a file or a folder, as os.rename does, and makes the new name durable.
+ * @tparam string from
+ * @tparam string to
+ * @return as os.rename */
+static int rename_durably(lua_State *L)
+{
+  const char *from = luaL_checkstring(L, 1), *to = luaL_checkstring(L, 2);
+  return luaL_fileresult(L, rename(from, to) == 0 && sync_parent(to) == 0, from);
+}
+
 void bind_files(lua_State *L)
 {
   static const luaL_Reg functions[] = {
-    {"has_files", has_files}, {"lock", lock}, {"make_folder", make_folder}, {nullptr, nullptr}};
+    {"create_file", create_file}, {"has_files", has_files}, {"lock", lock},
+    {"make_folder", make_folder}, {"open_file", open_file}, {"rename", rename_durably},
+    {"sync_file", sync_file},     {nullptr, nullptr}};
   static const luaL_Reg methods[] = {
     {"close", close_lock}, {"replace", replace}, {nullptr, nullptr}};
   static const luaL_Reg meta[] = {{"__gc", close_lock}, {nullptr, nullptr}};

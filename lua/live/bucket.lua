@@ -10,7 +10,9 @@
 --     region.ID          the region of a node, or empty; see live.regions
 --     SERVICE.HEX        a value as JSON; HEX is the JSON of its key
 --     SERVICE.long.HASH  where that subject would be too long: the key, a line feed, the value
---     lin-tso.ts         empty; its revision is the timestamp
+--     lin-tso.ts         empty; its revision, plus the offset, is the timestamp
+--     tso-offset         that offset, if a restore has raised it; see live.backups.values
+--     restore            the state of the latest restore; see live.backups.record
 --
 -- An empty value marks a key that was read but never written.
 --
@@ -57,13 +59,14 @@ local RESERVES = { growth = 1, rewrite = 0.5, host = 0 }
 ---   If it is nil, the next request checks the bucket again
 ---@field revision integer the highest revision of our writes since the last check
 ---@field checked_in? integer that count when a check last succeeded
+---@field tso_offset integer the value of the key `tso-offset` at the last check, or 0
 ---@field failure? string why the last check failed
 ---@field next_check number the os.time before which a failed check is not repeated
 ---@field next_reminder number the os.time before which a full store is not logged again
 local Bucket = {}
 Bucket.__index = Bucket
 
-local buckets = {}
+local buckets = { TSO_OFFSET = "tso-offset" }
 
 --- Reads a key as Values:get does, but confirms that a missing key is really missing. When NATS
 --- cannot read its files, it reports a stored key as missing, and lets a write at revision 0
@@ -154,6 +157,11 @@ function Bucket:find(tries)
       .. "choose another --cluster"):format(self.name,
       number and "format " .. number or "an unknown format", FORMAT)
   end
+  local offset, revision = self:get(buckets.TSO_OFFSET)
+  if not offset and revision then
+    return nil, revision, true
+  end
+  self.tso_offset = offset and math.tointeger(tonumber(offset)) or 0
   local is_same = self.id == nil or self.id == found.id
   self.id, self.reconnects, self.checked_in = found.id, reconnects, reconnects
   return is_same
@@ -167,7 +175,7 @@ function buckets.new(cluster, say)
   local stream = streams.of(cluster)
   return setmetatable({ cluster = cluster, connection = cluster.connection, stream = stream,
     name = stream.bucket, say = say or function() end, next_check = 0, next_reminder = 0,
-    revision = 0 }, Bucket)
+    revision = 0, tso_offset = 0 }, Bucket)
 end
 
 --- Opens the bucket of a cluster, or creates it.
@@ -366,7 +374,7 @@ function Bucket:next_number(service)
   if not revision then
     return self:fail(is_read_only and "temporarily_unavailable" or "timeout", reason)
   end
-  return revision
+  return revision + self.tso_offset
 end
 
 return buckets

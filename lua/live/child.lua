@@ -63,6 +63,11 @@ function Child:start_later()
   return delay
 end
 
+--- Makes the next start due at once, after a `kill`.
+function Child:start_soon()
+  self.start_at, self.delay = 0, FIRST_DELAY
+end
+
 ---@param now number
 ---@return boolean
 function Child:is_due(now)

@@ -25,6 +25,7 @@ local system = require "sim.base.system"
 ---@field path string
 ---@field claim_path string
 ---@field data_path string where the program's files are: `path`, or where `--data DIR` puts them
+---@field is_subfolder? boolean whether `data_path` is the script's own DIR/ID, and not its DIR
 ---@field disk? string the disk id in the claim file
 ---@field bucket? string the bucket id in the claim file
 ---@field origin? string the id of the bucket that has the services' data, by the claim file
@@ -123,7 +124,7 @@ function folders.of(root, id)
   local path = root.path .. "/" .. id
   local own = root.own and root.is_script and root.own .. "/" .. id or root.own
   local folder = setmetatable({ id = id, path = path, claim_path = path .. ".claim",
-    data_path = own or path }, Folder)
+    data_path = own or path, is_subfolder = own and root.is_script }, Folder)
   folder:read_claim()
   return folder
 end

@@ -24,6 +24,7 @@
 --     waiting      It has a lease, and the cluster has not formed yet (live.peers), or it lacks the
 --                  regions of other nodes (live.regions).
 --     running      It runs the program (live.program), and carries its messages (live.relay).
+--     held         A restore replaces its data, so it runs no program (live.backups.hold).
 --     draining     It got SIGTERM or SIGHUP. It refuses clients, and ends when the node is idle
 --                  (live.drain), or when Raft has handed over (live.program).
 --
@@ -64,10 +65,12 @@
 --    has accepted it.
 -- @module live.host
 
+local agents = require "live.backups.agent"
 local children = require "live.child"
 local clusters = require "live.cluster"
 local drains = require "live.drain"
 local history = require "live.history"
+local holds = require "live.backups.hold"
 local json = require "hearsay.json"
 local keepers = require "live.keepers"
 local leases = require "live.lease"
@@ -110,7 +113,8 @@ function host.new(parts)
     services = children.new(services, { NATS_URL = opts.nats }),
     cuts = {}, -- node to how many cuts drop its messages
     traffic = 0, active_at = -math.huge, reconnects = 0 }, Host)
-  self.relay = relays.new(self)
+  self.relay, self.agent = relays.new(self), agents.new(self)
+  self.hold = holds.new(parts.folder, claim.bucket, log, { self.program.child, self.services })
   self.peers = peers.new(claim, parts.ids, log, function(...) self.relay:send_own(...) end,
     opts.region)
   return self
@@ -167,7 +171,8 @@ function Host:tend_services(now)
       self.services_state = json.decode(line)
     end
     why = services.process:ended()
-  elseif services:is_due(now) then
+  elseif services:is_due(now) and self.hold:allows_start() then
+    self.services_state = nil
     why = select(2, services:start())
   end
   if why then
@@ -206,7 +211,7 @@ end
 -- it starts. A script that does not use them must not wait for services that fail.
 function Host:awaits_services(now)
   return self.services.process and not self.services_state
-    and now < self.started_at + SERVICES_START
+    and now < self.services.started_at + SERVICES_START
 end
 
 function Host:tend_program(now)
@@ -216,7 +221,8 @@ function Host:tend_program(now)
   elseif program.child.process then
     why = program:watch(now)
   elseif self.peers:are_known() and self.lease.is_valid and not self.drain
-    and program.child:is_due(now) and not self:awaits_services(now) then
+    and self.hold:allows_start() and program.child:is_due(now)
+    and not self:awaits_services(now) then
     why = select(2, program:start(self.peers:earlier_count(), self.peers.regions:all()))
   end
   if why then
@@ -261,6 +267,10 @@ function Host:tick(now)
   self:watch_server()
   self:take_signals(now)
   self.relay:watch()
+  self.agent:tick(now)
+  if self.lease.is_valid then
+    self.hold:tick(now)
+  end
   self:tend_services(now)
   if self.lease.is_valid then
     self.history:follow()

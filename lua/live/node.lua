@@ -10,6 +10,7 @@ local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local logs = require "live.log"
 local program = require "cli.program"
+local protocol = require "live.backups.protocol"
 local claims = require "live.claim"
 local regions = require "live.regions"
 local setups = require "live.setup"
@@ -86,6 +87,7 @@ function node.main(opts)
     say(root.note)
   end
   folder, why = waiting.retry(bucket.connection, say, function()
+    claim.cluster.connection:send(claim.cluster:private_subject(protocol.WAITING), claim.process)
     return choice.take(claim, ids, root, opts.id)
   end)
   if not folder then

@@ -343,8 +343,9 @@ function Relay:take_messages()
       return
     elseif line then
       self:admit(line, live.client(inbox))
-    elseif inbox and live.is_private(subject) then -- a probe, or live.status asks for the details
-      connection:send(inbox, json.encode(report.of(self.host)))
+    elseif inbox and live.is_private(subject) then -- a probe, live.status, a backup or a restore
+      connection:send(inbox, live.is_private(inbox) and self.host.agent:answer(text)
+        or json.encode(report.of(self.host)))
     elseif is_private then
       self:take_private(text)
     elseif not inbox and subject == self.standby.inbox then

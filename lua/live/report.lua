@@ -49,7 +49,7 @@ function report.of(host)
     allows_faults = host.opts.allow_faults, has_run = program.has_run,
     state = state, is_ready = state == "ready",
     is_catching_up = process and program:is_catching_up() or nil,
-    why = state == "unavailable" and program:outage() or program.refusal
+    why = host.hold:why() or state == "unavailable" and program:outage() or program.refusal
       or state == "waiting" and host.peers.regions.waiting or nil,
     script = program.script, script_errors = program:is_script() and program.errors or nil,
     latest_script_error = program:latest_error(),

@@ -18,6 +18,7 @@ describe("a host of live", function()
       folder = world:require("live.folders").of({ path = "store" }, "n0"), ids = { "n0", "n1" },
       command = { "mine" }, opts = {}, history = world:require("live.history").new(claim.bucket) })
     host.lease:update(world.now, 1)
+    host.hold:tick(world.now)
   end)
 
   local function line(src, dest, body)
