@@ -29,7 +29,8 @@ end)]]
 local function steps_of(path, heading)
   local section = assert((shell.read(path) .. "\n#"):match("\n##+ " .. heading .. "\n(.-)\n#"))
   local steps = {}
-  for text in section:gsub("\n%d+%. ", "\0"):gmatch("\0([^\0]*)") do
+  local numbered, count = section:gsub("\n%d+%. ", "\0")
+  for text in (count > 0 and numbered or "\0" .. section):gmatch("\0([^\0]*)") do
     table.insert(steps, { commands = text:match("```sh\n(.-)```") or "",
       shown = text:match("```text\n(.-)```"), interrupts = text:find("Ctrl%-C"),
       stop = text:match("Stop if the status reports `(.-)`") })
@@ -109,7 +110,7 @@ function Operator:type(machine, line)
       and not command:find("[ >\"'=]/"), "this would leave the machine's folder: " .. line)
     local ran = self.sh:run(("export NATS_URL=%s; %s"):format(self.cluster.server.url,
       (command:gsub("^hearsay live", self.trees[machine] .. "/live"))),
-      { cwd = self:path(machine) })
+      { cwd = self:path(machine), input = "yes\n" })
     return ran.out .. ran.err, ran.status == 0
   end
   return "", true
@@ -150,15 +151,6 @@ function Operator:follow(page, heading, where)
       if says_stop(step, output) then
         return step.stop
       end
-    end
-  end
-end
-
-function Operator:share_backup(machine)
-  for _, name in ipairs({ "var/backups/raft.log", "var/backups/service.lua" }) do
-    local copy = shell.read(self:path(machine, name))
-    for _, id in ipairs(IDS) do
-      shell.write(self:path(id, name), copy)
     end
   end
 end

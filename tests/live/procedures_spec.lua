@@ -175,7 +175,7 @@ describe("an operator of Raft", function()
   it("lets only a new version drop a field, and gets that field back", function()
     cluster = machines.cluster("rescue", { nodes = 1 })
     local script = sh:write("tags.lua", [[
-      local json, node = require "hearsay.json", require "hearsay"
+      local node = require "hearsay"
       local options = node.parameters({ has_tags = true, version = 0 }, ...)
       local tags = {}
       local group = require("hearsay.raft").start { durable = true, snapshot = 1, deadline = 4,
@@ -186,14 +186,6 @@ describe("an operator of Raft", function()
       node.on("change", function(msg)
         local ok, err = group:change(msg.body)
         return ok and { type = "change_ok", tags = tags }, err
-      end)
-      node.on("rescue", function(msg)
-        local file <close> = assert(require("hearsay.log").open("raft.rescue"))
-        local pieces = {}
-        for i, entry in ipairs(file:entries("snapshot " .. msg.body.snapshot)) do
-          pieces[i] = entry[2]
-        end
-        return { type = "rescue_ok", state = json.decode(table.concat(pieces):match("\n(.*)")) }
       end)]])
     hosts = {}
     local function restart(parameters)
@@ -213,7 +205,8 @@ describe("an operator of Raft", function()
     deploy("has_tags=false version=1")
     assert.same({}, deploy("version=1"))
     local index = await_status("n0 reports: .*data of snapshot (%d+) ")
-    local saved = cluster:insist("n0", { type = "rescue", snapshot = index }).state
+    local copies = sh:run("./sim data --object raft.rescue " .. log_of("n0"):match("^(.*)/")).out
+    local saved = json.decode(copies:match('"name":"snapshot ' .. index .. '","value":(%b{})'))
     cluster:insist("n0", { type = "change", tags = saved.shop.tags })
     assert(os.remove((log_of("n0"):gsub("log$", "rescue"))))
     assert.same({ a = "red" }, deploy("version=1"))

@@ -20,7 +20,7 @@ local STAND_INS = { ["echo.rb"] = "challenges/echo_1.lua", ["mine.lua"] = SOLUTI
   ["node.py"] = SOLUTION, ["node.jar"] = SOLUTION }
 local ONLY_READ = { "%-%-live", "%-%-wasm", "%-%-merge", "%-%-virtual%-time", "%./hashicorp",
   "%./libraft", "^hearsay live node ", '%-%-bin "python', "command %-v", "my%-go%-node",
-  " watch ", " serve", "^hearsay data " }
+  "^hearsay live %l+ /var/backups", " watch ", " serve", "^hearsay data " }
 local OTHER_TOOLS = { "sudo", "nats-server", "parallel", "git", "go", "cc", "busted", ".ci/run",
   "pkill", "export" }
 local TESTS = "%./node %-%-lua .*tests/" -- make test and make test-page run these
