@@ -20,7 +20,8 @@ local PROGRAM_CHECKS = { "examples", "new", "scripts", "reference", "policies", 
   "styles", "mixed", "names", "options", "topics" }
 -- These only read the release's files, or what it was recorded to do.
 local WITHOUT_BUILD = { "reference", "styles", "names" }
-local DATA_CHECKS = { "disks", "rescue", "runs", "remembered", "links", "buckets", "hosts" }
+local DATA_CHECKS = { "disks", "rescue", "runs", "remembered", "links", "buckets", "hosts",
+  "backups" }
 
 -- How many processes run side by side. Some checks mostly wait, so there are more than processors.
 local JOBS = 2 * tonumber(shell.output("getconf _NPROCESSORS_ONLN"))

@@ -21,6 +21,7 @@
 --   links       1 and 2: 6f7c659, 83981fc
 --   buckets     1 and 2: 6f7c659, 83981fc
 --   hosts       without a claim file: 11fbd41d; with one: 7dc08c2d
+--   backups     1: 38ec38d8
 
 local shell = dofile("tests/helpers/shell.lua")
 
