@@ -38,7 +38,7 @@ describe("the disk of a node of ./live", function()
     assert.matches("raft.log", find("-type f -perm 600"))
     assert.equal("", find("! -perm 600 ! -perm 700"))
 
-    assert.matches("has run before.* give %-%-id", (select(2, cluster:boot("new"):ended())))
+    machines.stop({ cluster:boot("new"):said("waits for its data") }, "KILL")
     cluster.program = solution("lin_kv.lua durable=false")
     assert.matches("raft.log", (select(2, cluster:boot("a"):ended())))
     cluster.program = solution("lin_kv.lua")
