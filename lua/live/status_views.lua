@@ -1,6 +1,7 @@
 --- Renders the status of a cluster as a table, or in Prometheus's text format.
 -- @module live.status_views
 
+local gauges = require "sim.base.gauges"
 local layout = require "cli.layout"
 local lists = require "sim.base.lists"
 local sorted = require "hearsay.sorted"
@@ -58,7 +59,8 @@ end
 ---@param measure table
 ---@return string
 local function describe(measure)
-  return ("%s = %s%s"):format(layout.clean(measure.name), measure.last,
+  return ("%s = %s%s"):format(layout.clean(measure.name),
+    gauges.word(measure.name, measure.last) or measure.last,
     measure.age_seconds > STALE and (" (%s ago)"):format(duration(measure.age_seconds)) or "")
 end
 

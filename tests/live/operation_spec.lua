@@ -452,7 +452,7 @@ describe("a host of ./live", function()
     cluster:boot_all({ "a", "b", "c" })
     local screen = lab.await("a leader", function()
       local out = cluster:live("status").out
-      return out:find("raft role = 2") and out:find("raft lag") and out
+      return out:find("raft role = leader") and out:find("raft lag") and out
     end)
     assert.matches("raft lag of n%d = %d+", screen)
     assert.not_matches("\nn%d: " .. ("[^\n]"):rep(77), screen)

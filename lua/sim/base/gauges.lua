@@ -7,6 +7,7 @@ local lists = require "sim.base.lists"
 local gauges = {}
 
 local NAMES = { ["raft role"] = true, ["raft term"] = true, ["raft commit"] = true }
+local ROLES = { [0] = "no leader", "follower", "leader" }
 local PERIOD_US = 1000000 -- a running node records each gauge at least this often
 -- A node that records nothing for this long has stopped. The margin allows for a slow clock.
 local SILENT_US = 2500000
@@ -26,6 +27,14 @@ end
 ---@return boolean
 function gauges.has(name)
   return NAMES[name] or gauges.is_lag(name)
+end
+
+--- Returns the word for a value of a gauge whose numbers are only codes, such as Raft's role.
+---@param name string
+---@param value number
+---@return string?
+function gauges.word(name, value)
+  return name == "raft role" and ROLES[value] or nil
 end
 
 --- Returns the names that are not gauges.

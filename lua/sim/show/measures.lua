@@ -8,7 +8,6 @@ local sorted = require "hearsay.sorted"
 local shown = {}
 
 local KEYS = { "count", "mean", "median", "p95", "p99", "max" }
-local ROLES = { [0] = "no leader", "follower", "leader" }
 local NAMED = 4 -- the most values of a gauge, and the most nodes per value, that are listed
 
 --- Describes the last value of a gauge: "3", or "3 (n0, n2), 1 (n1)" if the nodes differ.
@@ -26,7 +25,7 @@ function shown.last(name, measure)
   -- follower's lag until that follower answers.
   local is_behind = gauges.is_lag(name) and (values[1] or 0) > 0
   return format.list(values, NAMED, function(value)
-    local text, ids = name == "raft role" and ROLES[value] or format.number(value), by_value[value]
+    local text, ids = gauges.word(name, value) or format.number(value), by_value[value]
     local who = #ids > NAMED and format.count(#ids, "node") or table.concat(ids, ", ")
     return values[2] and ("%s (%s)"):format(text, who) or text
   end) .. (is_behind and " not acknowledged to this leader" or "")
