@@ -59,6 +59,49 @@ describe("a cluster of ./live that has had data", function()
     boot_in_vain("another")
   end)
 
+  it("keeps a copy of the writes that a Raft disk image has undone, and reports that", function()
+    local cluster = machines.cluster("image", { program = script("lin_kv") })
+    local hosts = {}
+    local function boot(id)
+      hosts[id] = cluster:boot(id, "--id " .. id)
+    end
+    local function write(id, value)
+      cluster:insist(id, { type = "write", key = value, value = value })
+    end
+    local function await_status(pattern)
+      lab.await(pattern, function() return cluster:live("status").out:find(pattern) end)
+    end
+    local function run(command)
+      return sh:run(command, { cwd = sh:path("image") }).out
+    end
+
+    for _, id in ipairs({ "n0", "n1", "n2" }) do
+      boot(id)
+    end
+    write("n0", "early")
+    await_status("\nhealthy")
+    machines.stop({ hosts.n2 }, "KILL")
+    run("cp -a n1 old")
+    write("n0", "undone")
+    machines.stop({ hosts.n0, hosts.n1 }, "KILL")
+    run("rm -r n1; mv old n1")
+    boot("n1")
+    boot("n2")
+    write("n1", "later")
+
+    local REPORT = "n0 reports: raft: the leader has replaced changes.* raft.rescue has a copy"
+    boot("n0")
+    await_status(REPORT)
+    assert.matches('"copy".*undone', run(sh.root .. "/sim data n0/store/live/demo/n0"))
+    machines.stop({ hosts.n0 }, "INT")
+    boot("n0")
+    await_status(REPORT)
+    machines.stop({ hosts.n0 }, "INT")
+    run("rm n0/store/live/demo/n0/n0/raft.rescue")
+    boot("n0")
+    await_status("\nhealthy")
+  end)
+
   it("gives out no offset again if NATS starts in another folder", function()
     local cluster = machines.cluster("bucket", { nodes = 1, program = script("kafka_5b") })
     local SEND = { type = "send", key = "k", msg = 1 }

@@ -118,8 +118,13 @@ end
 
 --- The log calls this before the leader's entries or snapshot replace the entries after an index.
 ---@param index integer
-function Guards:before_overwrite(index)
+---@param is_contradicted? boolean whether the leader is known to contradict the server's state
+function Guards:before_overwrite(index, is_contradicted)
   if self.history then
+    local applied = math.max(self.history.applied, self.rescue.log.snapshot.index)
+    if index < applied or is_contradicted then
+      self.rescue:keep_replaced(applied)
+    end
     self.history:rewind(index)
   end
 end

@@ -18,6 +18,9 @@
 -- if data is lost: that may be a cache, and no other script is known to do better. But it backs the
 -- snapshot up, and is not healthy.
 --
+-- This guard also backs up the entries that the server has applied, if a leader replaces them. That
+-- happens only after a disk has gone back in time, and this server may have their last copy.
+--
 -- The warning is cleared when a script loads that same snapshot without altering it, or when the
 -- server restarts and finds no backup: the operator has removed it, or it could not be written. The
 -- outcome of the last check is stored in the journal as a raft.Checked, in the last record under
@@ -56,6 +59,8 @@ local MAX_DECODED = 1 << 20
 ---@field is_inexact? true That script has lost nothing of a snapshot, but saved other data than it
 ---  had loaded.
 ---@field change? raft.Change The change that the node's status warns about.
+---@field replaced? {last: integer, failure: string?} The last applied entry that a leader has
+---  replaced, and the error that prevented its backup.
 ---@field defaults? raft.Defaults The values that a deployment has last added to a snapshot.
 
 ---@class raft.Rescue
@@ -104,6 +109,17 @@ function Rescue:warning()
   return change and describe(change), change and change.is_problem
 end
 
+--- Returns the problem of a server whose applied entries a leader has replaced.
+---@return string?
+function Rescue:loss()
+  local replaced = self.checked.replaced
+  return replaced and ("the leader has replaced changes that this node had applied, as after a "
+    .. "disk went back in time, so acknowledged writes may be lost. %s; see hearsay help "
+    .. "clusters#raft-on-real-machines"):format(replaced.failure
+      and "There is no copy: " .. replaced.failure
+      or ('%s has a copy, as "entries %d"'):format(copies.FILE, replaced.last))
+end
+
 --- Whether the running script adds a default or the time to the data of a snapshot. Its state may
 --- then differ from that of a server which has not loaded one, although both are right.
 ---@return boolean
@@ -116,6 +132,17 @@ end
 ---@return boolean
 function Rescue:has_altered(index)
   return self.checked.altered == index
+end
+
+-- Updates the status, and writes `checked` to the journal if it has changed.
+---@param self raft.Rescue
+local function store(self)
+  self.report()
+  local journal, text = assert(self.log.journal), json.encode(self.checked, true)
+  if text ~= self.stored then
+    journal:retain(KEY, (assert(journal:append(KEY, self.checked))))
+    self.stored = text
+  end
 end
 
 -- Backs up the snapshot if the script has altered its data, and stores the outcome of the check.
@@ -139,12 +166,16 @@ local function save(self)
     end
     node.log("hearsay: warning raft: %s", describe(found))
   end
-  self.report()
-  local journal, text = assert(log.journal), json.encode(checked, true)
-  if text ~= self.stored then
-    journal:retain(KEY, (assert(journal:append(KEY, checked))))
-    self.stored = text
-  end
+  store(self)
+end
+
+--- Backs up the snapshot, and the entries up to `last`, before a leader replaces them. It does not
+--- wait.
+---@param last integer
+function Rescue:keep_replaced(last)
+  local ok, why = pcall(copies.write_log, self.log, last)
+  self.checked.replaced = { last = last, failure = not ok and tostring(why) or nil }
+  store(self)
 end
 
 --- Clears a warning whose backup is gone. Call it before the server loads a snapshot.
@@ -153,6 +184,10 @@ function Rescue:start(report)
   local change = self.checked.change
   if change and (change.failure or copies.was_removed("snapshot " .. change.index)) then
     self.checked.change = nil
+  end
+  local replaced = self.checked.replaced
+  if replaced and (replaced.failure or copies.was_removed("entries " .. replaced.last)) then
+    self.checked.replaced = nil
   end
   self.report = report
   save(self)
