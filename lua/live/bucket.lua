@@ -115,10 +115,11 @@ end
 ---@return boolean? ok
 ---@return string? why
 ---@return boolean? may_retry
+---@return boolean? is_denied true if only a new permission would help
 function Bucket:reach()
-  local info, why = self.stream:open()
+  local info, why, is_denied = self.stream:open()
   if not info then
-    return nil, why, true
+    return nil, why, true, is_denied
   end
   local defect = self.stream:defect(info)
   if defect and not self.id then -- a running process continues, and `status` reports the defect
@@ -140,8 +141,8 @@ end
 ---@return boolean? may_retry whether a later try may succeed
 function Bucket:find(tries)
   local reconnects = self.connection:reconnects()
-  local ok, reason, may_retry = self:reach()
-  if may_retry and tries > 1 and machine.wait(PAUSE) then
+  local ok, reason, may_retry, is_denied = self:reach()
+  if may_retry and not is_denied and tries > 1 and machine.wait(PAUSE) then
     return self:find(tries - 1)
   elseif not ok then
     return nil, reason, may_retry

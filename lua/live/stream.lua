@@ -121,15 +121,16 @@ end
 --- Finds the stream, or creates it.
 ---@return table? info
 ---@return string? why
+---@return boolean? is_denied true if this user may not look for it
 function Stream:open()
-  local info, why, code = self:info()
+  local info, why, code, is_denied = self:info()
   if code == NOT_FOUND then
     info, why = self:create()
   end
   if info then
     self.refused_at = nil
   end
-  return info, why
+  return info, why, is_denied
 end
 
 --- Explains why the cluster must not start on this stream. Returns nil if its settings are safe.

@@ -221,6 +221,8 @@ describe("a cluster of ./live", function()
     local _, client = configured("denied", 1)
     assert.matches("Permissions Violation", client:boot("a"):said("Permissions"):log())
     assert.equal(1, client:live("status", "--timeout 0.2").status)
+    assert.matches("Permissions Violation", client:live("start-empty", "--cluster b services").err)
+    assert.equal(1, select(2, sh:read("denied/log"):gsub("Violation[^\n]*KV_hearsay%-b", "")))
   end)
 
   it("gives a client only the code of an uncaught error", function()
