@@ -194,7 +194,7 @@ local NODE_METRICS = {
   { "node_refused_requests_total", "refused", "Requests of clients that the host refused." },
   { "node_dropped_messages_total", "dropped", "Messages that the host dropped." },
   { "node_reconnects_total", "reconnects", "Connections to NATS that the host lost and replaced." },
-  { "node_sync_age_seconds", "sync_age_seconds", "The longest wait for the disk in the last 10 s." },
+  { "node_sync_age_seconds", "sync_age_seconds", "Longest wait for the disk in the last 10 s." },
   { "node_unread_bytes", "unread_bytes", "Input that the program has not read." },
   { "node_memory_bytes", "memory_bytes", "Resident memory of the program." },
   { "host_memory_bytes", "host_memory_bytes", "Resident memory of the host." },

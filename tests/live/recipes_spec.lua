@@ -26,8 +26,8 @@ describe("the manual's NATS", function()
   it("keeps its store when the mark is appended to a configuration", function()
     local text = lab.configure("marked"):gsub("\nmappings[^\n]*", "")
     local mark = assert(PAGE:match("\n## The services\n.-```yaml\n(.-)```"))
-    assert.matches("nats%-data", store_of("nats-server -c " .. sh:write("marked.conf", text .. mark),
-      sh:path("marked"), "marked.out"))
+    local command = "nats-server -c " .. sh:write("marked.conf", text .. mark)
+    assert.matches("nats%-data", store_of(command, sh:path("marked"), "marked.out"))
   end)
 
   it("has a unit that starts it in a folder which it may write to", function()
