@@ -76,8 +76,8 @@ function Hosts:try(id, request, bytes)
   local head, more = protocol.unpack(text)
   if not head then
     local status = json.decode(text)
-    return nil, ("%s runs release %s, which does not know this command"):format(id,
-      type(status) == "table" and status.release or "?")
+    return nil, ("%s runs release %s, which does not know this command; see hearsay help "
+      .. "releases#upgrade-a-cluster"):format(id, type(status) == "table" and status.release or "?")
   elseif head.error then
     return nil, ("%s failed: %s"):format(id, head.error)
   end
