@@ -263,6 +263,7 @@ static int aside(lua_State *L)
 static int set_role(lua_State *L)
 {
   static const char *const names[] = {"none", "apply", "replay", nullptr};
+  task_report_replay(node_of(L));
   undo_set_role(L, (enum task_role)luaL_checkoption(L, 1, "none", names));
   return 0;
 }

@@ -90,7 +90,9 @@ static void monitor_error(const struct node *n, const char *text)
   node_declare(n, DECLARATION(DECLARE_SCRIPT_ERROR, field_text(slice_of(start.text))));
 }
 
-void task_report_mistake(struct node *n, const char *place, const char *text)
+/* Reports a mistake of the script that raises no error, as if it were an uncaught one. `place` is a
+ * file and a line. */
+static void report_mistake(struct node *n, const char *place, const char *text)
 {
   node_logf(n, "%s: %s\nstack traceback:\n\t%s: in the script", place, text, place);
   monitor_error(n, text);
@@ -309,7 +311,22 @@ bool task_fail_by_refusal(lua_State *L, const char *text)
   const int result =
     bytes_format(&all, "%s. The client gets error 13, and the change at %s stays, since %s%c", text,
                  change.text, why, '\0');
-  task_report_mistake(n, error.text, result == 0 ? all.data : text);
+  report_mistake(n, error.text, result == 0 ? all.data : text);
   bytes_free(&all);
   return false;
+}
+
+/* We cannot tell a count that would double from an index that would lack an entry. So the change
+ * is an error, although its callback goes on. */
+void task_report_replay(struct node *n)
+{
+  const struct task *t = n->current;
+  if (t == nullptr || t->role != ROLE_REPLAY || t->changed_at <= 0 || n->undo.has_reported_replay)
+    return;
+  n->undo.has_reported_replay = true;
+  struct error place;
+  error_set(&place, "%s:%d", t->changed_in, t->changed_at);
+  report_mistake(n, place.text,
+                 "a callback cannot change a kept object while it hears of loaded data, so this "
+                 "change is undone. Make it in the handler, or in node.on_init");
 }

@@ -55,8 +55,8 @@ int task_find_handler(lua_State *L, lua_Debug *handler);
  * the library. */
 int task_find_place(const struct task *t, lua_Debug *place);
 
-/* Reports a mistake of the script that raises no error, as if it were an uncaught one. `place` is a
- * file and a line. */
-void task_report_mistake(struct node *n, const char *place, const char *text);
+/* Call this before the running task changes its role. If it has changed a kept object while it
+ * heard of loaded data, that is reported as an error of the script, once for each node. */
+void task_report_replay(struct node *n);
 
 #endif

@@ -1,6 +1,5 @@
 #include "node/tasks/undo.h"
 
-#include "node/tasks/task_errors.h"
 #include "script/frames.h"
 #include "script/state_data.h"
 
@@ -174,28 +173,11 @@ void undo_end(lua_State *L, bool is_undone)
                               field_text(slice_of(half))));
 }
 
-/* We cannot tell a count that would double from an index that would lack an entry. So the change
- * is an error, although its callback goes on. */
-static void report_replay(const struct task *t)
-{
-  struct node *n = t->node;
-  if (t->changed_at <= 0 || n->undo.has_reported_replay)
-    return;
-  n->undo.has_reported_replay = true;
-  struct error place;
-  error_set(&place, "%s:%d", t->changed_in, t->changed_at);
-  task_report_mistake(n, place.text,
-                      "a callback cannot change a kept object while it hears of loaded data, so "
-                      "this change is undone. Make it in the handler, or in node.on_init");
-}
-
 void undo_set_role(lua_State *L, enum task_role role)
 {
   struct task *t = node_of(L)->current;
   if (t == nullptr)
     return;
-  if (t->role == ROLE_REPLAY)
-    report_replay(t);
   if (t->role == ROLE_REPLAY || role == ROLE_REPLAY)
     undo_end(L, t->role == ROLE_REPLAY);
   t->role = role;
