@@ -184,7 +184,8 @@ plant("k05 stalls after an error", "challenges/kafka_5b.lua",
 local CART, REGISTRY = "challenges/examples/cart.lua", "challenges/examples/registry.lua"
 
 plant("s01 the cart answers before its sync", CART .. " -w challenges/examples/cart_workload.lua",
-  { "lua/hearsay/durable/shelf.lua", "gate.change()", "gate.news()" })
+  { "lua/hearsay/durable/shelf.lua", 'self.is_merging_stored and "news" or kind or "change"',
+    '"news"' })
 
 plant("s02 the registry ignores a renewal",
   REGISTRY .. " -w challenges/examples/registry_workload.lua",
