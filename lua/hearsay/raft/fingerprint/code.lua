@@ -8,6 +8,7 @@ local DEPTH = { ["function"] = 1, ["if"] = 1, ["do"] = 1, ["end"] = -1 }
 local BRACKETS = { ["("] = 1, ["["] = 1, ["{"] = 1, [")"] = -1, ["]"] = -1, ["}"] = -1 }
 -- A name follows each of these within a list of targets.
 local BEFORE_NAME = { ["."] = true, [":"] = true, [","] = true }
+local SELECTORS = { ["."] = true, [":"] = true, ["["] = true }
 -- The value of a constant ends before one of these, if not earlier.
 local STATEMENTS = { ["local"] = true, ["function"] = true, ["return"] = true }
 
@@ -23,7 +24,9 @@ local STATEMENTS = { ["local"] = true, ["function"] = true, ["return"] = true }
 ---@field text string The function's tokens, and those of the constants that it names.
 ---@field uses table<string, raft.Use>
 ---@field active_uses table<string, raft.Use> The same, without those that only take a length.
----@field targets table<string, true> The names with which the target of an assignment may begin.
+---@field targets table<string, true> The names that may be the target of an assignment.
+---@field roots table<string, true> The names with which a longer target may begin, as in `t.n = 1`.
+---@field sets_fields boolean Whether a target may be a field of a table.
 ---@field words table<string, true> The texts of the strings that could be a name.
 ---@field methods table<string, true> The names that follow a colon.
 ---@field assigned table<string, true> The names that precede an equals sign.
@@ -158,18 +161,23 @@ end
 ---@param tokens string[]
 ---@return raft.FunctionCode
 local function analyse(tokens)
-  local found = { text = "", uses = {}, active_uses = {}, targets = {}, words = {}, methods = {},
-    assigned = {} }
+  local found = { text = "", uses = {}, active_uses = {}, targets = {}, roots = {}, words = {},
+    methods = {}, assigned = {}, sets_fields = false }
   for at, token in ipairs(tokens) do
     host.next_slice()
     local before, word = tokens[at - 1], token:match("^[\"']([%w_]+).$")
-    if word then
+    if token == "=" and (before == "]" or tokens[at - 2] == ".") then -- as in `f().n = 1`
+      found.sets_fields = true
+    elseif word then
       found.words[word] = true
     elseif before == ":" then
       found.methods[token] = true
     elseif token:find("^[%a_]") and before ~= "." and not requires_library(tokens, at) then
       found.assigned[token] = found.assigned[token] or tokens[at + 1] == "=" or nil
-      found.targets[token] = found.targets[token] or is_target(tokens, at) or nil
+      if is_target(tokens, at) then
+        local names = SELECTORS[tokens[at + 1]] and found.roots or found.targets
+        names[token], found.sets_fields = true, found.sets_fields or names == found.roots
+      end
       add_use(found.uses, tokens, at)
       if not is_measured(tokens, at) then
         add_use(found.active_uses, tokens, at)

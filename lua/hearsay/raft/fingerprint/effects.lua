@@ -1,13 +1,24 @@
--- Finds the variables and tables that a call may change. It may find too many: a table counts as
--- changed as soon as a function does more with it than take its length or read its named fields.
+-- Finds the variables and tables that a call may change. It may find too many, since it does not
+-- follow values through local variables. If the reached code changes any table at all, it may
+-- change each table with which it does more than take its length or read its named fields.
 
 local host = require "hearsay.host"
+local lists = require "hearsay.internal.lists"
 local reach = require "hearsay.raft.fingerprint.reach"
+
+-- The functions and methods of Lua and of the library that change a table or a dict. The library's
+-- other objects cannot be hashed, so the whole script counts if `apply` reaches one.
+local WRITERS = { [rawset] = true, [setmetatable] = true, [table.insert] = true,
+  [table.move] = true, [table.remove] = true, [table.sort] = true }
+local WRITING_METHODS = { "add", "clear", "set", "shuffle" }
 
 ---@class raft.Effects
 ---@field reach raft.Reach
 ---@field seen table<table|function, true>
----@field changed table<table|string, raft.Use> As `used` of a raft.Reach.
+---@field variables table<table|string, true> The upvalues that the code assigns to, by name, and
+---  the table of globals if it assigns to one of those.
+---@field tables table<table, raft.Use> The tables that it may change, if `writes` is true.
+---@field writes? boolean
 local Effects = {}
 Effects.__index = Effects
 
@@ -19,7 +30,7 @@ function Effects:add(value)
   if type(value) ~= "table" and type(value) ~= "function" or self.seen[value] then
     return
   end
-  self.seen[value] = true
+  self.seen[value], self.writes = true, self.writes or WRITERS[value]
   if type(value) == "table" then
     self:add_table(value)
   elseif not reach.is_library_function(value) then
@@ -32,7 +43,7 @@ end
 function Effects:add_table(t)
   local is_group = rawequal(t, self.reach.group)
   if not is_group then
-    self.changed[t] = true
+    self.tables[t] = true
   end
   if self.reach.modules[t] then
     return
@@ -50,8 +61,8 @@ end
 -- Adds the value of an upvalue or a global.
 ---@param value any
 ---@param use? raft.Use nil if the code only takes lengths
----@param is_target? boolean whether an assignment begins with its name
-function Effects:add_variable(value, use, is_target)
+---@param is_root? boolean whether the code may assign to one of its fields
+function Effects:add_variable(value, use, is_root)
   if not use then
     return
   elseif self.reach:is_whole(value, use) then
@@ -61,8 +72,8 @@ function Effects:add_variable(value, use, is_target)
       self:add(rawget(value, field))
     end
   end
-  if is_target and type(value) == "table" then
-    reach.note_use(self.changed, value, use)
+  if is_root and type(value) == "table" then
+    reach.note_use(self.tables, value, use)
   end
 end
 
@@ -70,9 +81,9 @@ end
 function Effects:add_globals(code)
   for name, use in pairs(code.active_uses) do
     local value = name == "_ENV" and _G or rawget(_G, name)
+    self:add_variable(value, use, code.roots[name])
     if value ~= nil and not reach.is_library_function(value) then
-      self:add_variable(value, use, code.targets[name])
-      self.changed[_G] = self.changed[_G] or code.targets[name]
+      self.variables[_G] = self.variables[_G] or code.targets[name]
     end
   end
 end
@@ -80,14 +91,15 @@ end
 ---@param fn function
 function Effects:add_function(fn)
   local code = self.reach.code:of(fn)
+  self.writes = self.writes or not code or code.sets_fields
+    or lists.find(WRITING_METHODS, function(name) return code.methods[name] end) ~= nil
   for index = 1, debug.getinfo(fn, "u").nups do
     local name, value = host.upvalue(fn, index)
-    local is_target = not code or code.targets[name]
     if code and value == _G and name == "_ENV" then
       self:add_globals(code)
     else
-      self:add_variable(value, not code or code.active_uses[name], is_target)
-      self.changed[name] = self.changed[name] or is_target
+      self:add_variable(value, not code or code.active_uses[name], not code or code.roots[name])
+      self.variables[name] = self.variables[name] or not code or code.targets[name]
     end
   end
 end
@@ -97,9 +109,9 @@ end
 ---@param found raft.Reach
 ---@return boolean
 function effects.may_change(call, found)
-  local self = setmetatable({ reach = found, seen = {}, changed = {} }, Effects)
+  local self = setmetatable({ reach = found, seen = {}, variables = {}, tables = {} }, Effects)
   self:add(call)
-  return found:overlaps(self.changed)
+  return found:overlaps(self.variables) or self.writes == true and found:overlaps(self.tables)
 end
 
 return effects

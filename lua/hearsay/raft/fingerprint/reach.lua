@@ -26,7 +26,7 @@ local OF_RAFT = { options = true, commit = true } -- the fields that raft.start 
 ---@field hash integer
 ---@field is_in_doubt boolean The values may depend on more than the hash covers.
 ---@field used table<table|string, raft.Use> The tables that were reached, and the names of the
----  upvalues that hold no table.
+---  upvalues.
 ---@field unset table<string, true> The names of the upvalues that are nil.
 ---@field assigned table<string, true> The names that a reached function assigns to.
 ---@field words table<string, true> The strings in the reached code that could be a name.
@@ -225,9 +225,7 @@ function Reach:add_function(fn)
     else
       self.is_in_doubt = true
     end
-    if type(value) ~= "table" then
-      self.used[name], self.unset[name] = true, self.unset[name] or value == nil or nil
-    end
+    self.used[name], self.unset[name] = true, self.unset[name] or value == nil or nil
   end
   if code then
     self:add_use(string, code.methods) -- a script may give strings further methods

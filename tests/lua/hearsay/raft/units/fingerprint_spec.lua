@@ -8,9 +8,10 @@ local chunks = {}
 -- returns the options of raft.start. `files.main_part` is the host's record of what it has read.
 local function take(files, arguments)
   local host = new_host({ "n0" })
-  local loaded = { hearsay = host.node, string = string, math = math }
+  local loaded = { hearsay = host.node, string = string, math = math, table = table }
   local inherit = load("return _G[select(2, ...)]", "@lua/hearsay/globals.lua")
-  local globals = setmetatable({ math = math, arg = { [0] = "main.lua" } }, { __index = inherit })
+  local globals = setmetatable({ math = math, table = table, rawset = rawset,
+    arg = { [0] = "main.lua" } }, { __index = inherit })
   local main_part = files.main_part or {}
   globals.os, globals.io = { getenv = load("local all = ... return function(name) "
     .. "return all[name] end", "@lua/hearsay/os.lua")(files.environment or {}) }, {}
@@ -197,11 +198,15 @@ describe("a call that the main part has deferred", function()
     ["n = X"] = true, ["n, m = X"] = true, ["m, t.a = 0, X"] = true, ["set(X)"] = true,
     ["n, other[m + 1].x, set(1):f().y = X"] = true, ["function n() return X end"] = true,
     ["t.a = X"] = true, ["t.b, t.a = 0, X"] = true, ["rawset(t, m, X)"] = true,
-    ["table.insert(t.list, X)"] = true, ["rows[1] = X"] = true, ["print(other, X)"] = true,
-    ["object.t.a = X"] = true, ["print(#t:fill(X))"] = true, ["print(#set(X))"] = true,
+    ["table.insert(t.list, X)"] = true, ["rows[1] = X"] = true, ["other[1][1][1] = X"] = true,
+    ["object.t.a = X"] = true, ["print(#t:set(X))"] = true, ["print(#set(X))"] = true,
     ["second(X)"] = true, ["global = X"] = true, ["_G.global = X"] = true,
     ["_ENV.global = X"] = true, ["node.limit = X"] = true, ["group.limit = X"] = true,
     ["rawset(node, 'limit', X)"] = true,
+    ["t = { a = X }"] = true, ["(rows)[1] = X"] = true, ["(t).a = X"] = true,
+    ["for _, list in pairs(t) do list[1], m = X end"] = true, ["function t:a() return X end"] = true,
+    ["print(next(rows), t:get(1), X)"] = false, ["for _ in pairs(t) do m = X end"] = false,
+    ["node.other = #rows + #t.list + X"] = false,
     ["print(n, t.a, limit, global, X)"] = false, ["print(#rows, #t.list, X)"] = false,
     ["m = n + X"] = false, ["t.b = X"] = false, ["group:change(X)"] = false,
     ["print({ type = X })"] = false, ["node.log(node.limit, X)"] = false,
@@ -215,8 +220,8 @@ describe("a call that the main part has deferred", function()
   end
 
   it("counts if it reaches the state through a key, or through a field of the group", function()
-    for _, setup in ipairs({ "local u = { [t] = true } node.spawn(function() print(u, X) end)",
-      "group.t = t node.spawn(function() group:f(X) end)" }) do
+    for _, setup in ipairs({ "local u = { [t] = true } node.spawn(function() next(u).a = X end)",
+      "group.t = t node.spawn(function() group:set(X) end)" }) do
       assert.is_false(survives(with_apply(NODE .. "local t = {}\n" .. setup, "return t")))
     end
   end)
