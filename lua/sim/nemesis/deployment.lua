@@ -9,7 +9,9 @@
 --- cluster that does not serve afterwards is stuck.
 ---
 --- After a crash, Raft may hold entries that only the other script can apply, and its status then
---- tells the operator to run that script on one node. The rollout does so, once.
+--- tells the operator to run that script on one node. The rollout does so, once. When Raft has
+--- converted its data, the manual allows no rollback, so such steps are left out, and the rollout
+--- goes forward.
 
 local drain = require "sim.run.drain"
 local format = require "sim.base.format"
@@ -56,6 +58,12 @@ function Deployment:has(id, name)
   return (self.step_of[id] or "rollback") == name
 end
 
+---@private
+---@return boolean
+function Deployment:can_roll_back()
+  return not self.cluster.world:declarations("converted data")[1]
+end
+
 -- Stops a node, and returns the function that starts it with the script of a step. If another fault
 -- holds the node down, it gets that script when the last of them ends.
 ---@private
@@ -89,7 +97,7 @@ end
 function Deployment:begin_step(name, ids)
   local installed = self.detour or name
   ids = lists.filter(ids, function(id) return not self:has(id, installed) end)
-  if not ids[1] then
+  if not ids[1] or installed == "rollback" and not self:can_roll_back() then
     return nil
   end
   local running, on_down = #ids, self.on_down
@@ -132,6 +140,9 @@ end
 ---@private
 function Deployment:roll()
   local nodes = self.cluster.nodes
+  if not self:can_roll_back() then
+    self.goal = "deploy"
+  end
   local left = lists.filter(nodes, function(id) return not self:has(id, self.goal) end)
   self.is_rolling = left[1] ~= nil and not self.is_over
   if not self.is_rolling then
@@ -184,7 +195,7 @@ function Deployment:complete(run)
     run:wait(SETTLING)
   end
   local id = self:blocked_nodes("outage")[1]
-  if id then
+  if id and self:can_roll_back() then
     self.was_blocked = true
     self.detour = self.goal == "deploy" and "rollback" or "deploy"
     self:await(run, function() self:take_step({ id }, SETTLING, roll) end)

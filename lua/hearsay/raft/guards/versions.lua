@@ -99,6 +99,8 @@ function Versions:prepare(index, version)
   elseif history and index > math.max(1, history.applied) and self.copied ~= index then
     node.spawn(copy_state, self, index)
     return false
+  elseif index > 1 then
+    host.declare("converted data")
   end
   return true
 end

@@ -148,6 +148,16 @@ describe("--from", function()
         table.concat(texts_of_faults(), ", "))
     end)
 
+    it("rolls back only until the data is converted", function()
+      sh:write("converts_raft.lua", (RAFT:gsub("assert%(state.last == 0%)", "")))
+      local run = RUN:gsub("raft.lua", "converts_raft.lua"):format("version=1")
+      for faults, last in pairs({ ["deploy:n0@1-1.5,rollback:n0@3-3.5"] = "^rollback: n0",
+        ["deploy:n0@1-1.5,deploy:n1@2-2.5,deploy:n2@3-3.5,rollback:n0@6-6.5"] = "^deploy: n2" }) do
+        assert.equal(0, select(2, results_of(run .. "--faults " .. faults)))
+        assert.matches(last, table.remove(texts_of_faults()))
+      end
+    end)
+
     it("fails a group that never serves again", function()
       local results, status = results_of(RUN:format("version=1"))
       assert.same({ 1, "stuck" }, { status, results["verdict-record"].kind })
