@@ -28,7 +28,8 @@ local versions = require "hearsay.raft.guards.versions"
 ---@field setup raft.Setup Retries entries that failed because on_init had not finished.
 ---@field versions raft.Versions Upgrades the data for a script with a higher version.
 ---@field deployment raft.Deployment Lets one `apply` compute each entry.
----@field stop_at? number When the host has announced that this server is about to stop.
+---@field hand_out_until? number It is set once the host has announced that this server is about to
+---  stop. See hearsay.raft.guards.rollout.
 ---@field has_old_peer? true A survey has found a peer of release 0.19.0.
 ---@field private machine raft.Machine
 ---@field stranger? string Why this server must not join its peers. The text continues "this node".
@@ -201,12 +202,12 @@ end
 
 --- Notes that this server is about to stop.
 function Guards:note_stop()
-  self.stop_at = node.now()
+  self.hand_out_until = rollout.hand_out_until(self.machine.server)
 end
 
 ---@return boolean
 function Guards:is_stopping()
-  return self.stop_at ~= nil
+  return self.hand_out_until ~= nil
 end
 
 --- Whether this server waits for a deployment, and so neither applies changes nor serves.
@@ -247,6 +248,12 @@ function Guards:may_succeed(peer)
   return rollout.may_succeed(self.deployment, peer)
 end
 
+--- Whether this leader, which is about to stop, should do so without a successor.
+---@return boolean
+function Guards:should_withdraw()
+  return rollout.should_withdraw(self.deployment)
+end
+
 --- Whether this leader waits for a deployment, and a follower is closer to serving.
 ---@return boolean
 function Guards:has_better_leader()
@@ -267,7 +274,7 @@ function Guards:first_settings(is_new_group)
   if is_new_group then
     return new_version(self), not self.has_old_peer and self.deployment.own or nil
   end
-  return nil, self.deployment:repeated_rules()
+  return nil, self.deployment:last_rules()
 end
 
 --- Returns the version and the rules that the leader should log in this round, if any.

@@ -203,10 +203,10 @@ function Deployment:can_be_applied()
   return false
 end
 
---- Returns the rules that a new leader's first entry names. A waiting leader repeats those in
---- force, since any other entry could make a scheduled operation due.
+--- Returns the last rules in the log of a waiting server. As a new leader it repeats them in its
+--- first entry, since any other entry could make a scheduled operation due.
 ---@return raft.Rules?
-function Deployment:repeated_rules()
+function Deployment:last_rules()
   if not self.is_waiting then
     return nil
   end
@@ -271,14 +271,17 @@ function Deployment:await_switch(is_patient)
 end
 
 --- Says what a waiting server waits for. The text continues "this node".
+---@param last? raft.Rules the result of `last_rules`, which is more exact but reads the log
 ---@return string?
-function Deployment:describe_wait()
+function Deployment:describe_wait(last)
   local rules = self.is_waiting and (self.needs or self.current)
-  if rules == OLD_CRASH then
+  if not rules then
+    return nil
+  elseif rules == OLD_CRASH or obeys(self.own.fingerprint, last or rules) then
     return "waits for the leader's state, since its log has changes of " .. rules.script
   end
-  return rules and ("waits until all running nodes have its script, since the group's `apply` is "
-    .. "that of %s"):format(rules.script) or nil
+  return ("waits until all running nodes have its script, since the group's `apply` is that of %s")
+    :format((last or rules).script)
 end
 
 --- Why a waiting server refuses a client. The text continues "this node".

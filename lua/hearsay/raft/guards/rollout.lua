@@ -61,13 +61,29 @@ local function ranks(replication)
   return best, worst
 end
 
+--- Returns the time until which a server that begins to stop may hand out its state.
+---@param server raft.Server
+---@return number
+function rollout.hand_out_until(server)
+  return server.log.journal and node.now() + PATIENCE * server.timing.election_timeout or math.huge
+end
+
 -- Whether the leader should hand out its state, as it stops, and no other one serves.
 ---@param deployment raft.Deployment
 ---@return boolean
 local function is_last(deployment)
-  local server, stop_at = deployment.server, deployment.guards.stop_at
-  return stop_at ~= nil and not deployment.is_waiting and ranks(server.replication) < RANKS.nothing
-    and (node.now() < stop_at + PATIENCE * server.timing.election_timeout or not server.log.journal)
+  local deadline = deployment.guards.hand_out_until
+  return deadline ~= nil and node.now() < deadline and not deployment.is_waiting
+    and ranks(deployment.server.replication) < RANKS.nothing
+end
+
+--- Whether a leader that stops should do so without a successor, since no follower has got its
+--- state in time. A follower that is still taking that state could not even take over.
+---@param deployment raft.Deployment
+---@return boolean
+function rollout.should_withdraw(deployment)
+  return not (deployment.is_waiting or is_last(deployment))
+    and ranks(deployment.server.replication) == RANKS.state
 end
 
 --- Whether a follower is closer to serving than the leader.

@@ -97,11 +97,16 @@ local function has_applied(server, guards, index)
     or server.machine.applied >= math.min(index, server.log:last())
 end
 
--- Whether a shutdown would neither cause an election nor cut off the script's work.
+-- Whether a shutdown would neither cause an election nor cut off the script's work. A server that
+-- cannot serve does not wait for a leader, since there may be none until it has another script.
 ---@param server raft.Server
+---@param guards raft.Guards
+---@param has_withdrawn boolean it has stepped down, since no successor could serve
 ---@return boolean
-local function is_dispensable(server)
-  local is_relieved = not cluster.peers[1] or server.leader ~= nil and not server.replication
+local function is_dispensable(server, guards, has_withdrawn)
+  local needs_no_leader = has_withdrawn or guards:is_waiting() or not server.machine:may_lead()
+  local is_relieved = not cluster.peers[1]
+    or (needs_no_leader or server.leader ~= nil) and not server.replication
   return is_relieved and background.is_idle(server.replication ~= nil)
 end
 
@@ -133,9 +138,13 @@ end
 ---@param guards raft.Guards
 local function leave(server, guards)
   local log = server.log
-  local last, has_saved = log:last(), not log.journal
+  local last, has_saved, has_withdrawn = log:last(), not log.journal, false
   while true do
-    local may_end = is_dispensable(server)
+    if server.replication and guards:should_withdraw() and background.is_idle(true) then
+      server:follow(nil)
+      has_withdrawn = true
+    end
+    local may_end = is_dispensable(server, guards, has_withdrawn)
     server.is_sealed = may_end and log.journal ~= nil
     if server.is_sealed and log:last() > last then
       last, has_saved = log:last(), false

@@ -185,9 +185,12 @@ end
 -- Says why this node cannot serve. The reason may quote an error of the script or a path, so a real
 -- client does not get it. The node's log and its status have it.
 ---@param trouble string
+---@param is_waiting? boolean whether it waits for a deployment
 ---@return string
-local function for_client(trouble)
-  return "this node " .. (host.is_live and "does not serve; see its log" or trouble)
+local function for_client(trouble, is_waiting)
+  local brief = is_waiting and "waits for a deployment; ask another one, or see the status"
+    or "does not serve; see its log"
+  return "this node " .. (host.is_live and brief or trouble)
 end
 
 --- Sends a request to the leader and waits until it is done.
@@ -203,7 +206,7 @@ function Requests:ask(operation, bytes)
   local server, began = self.server, node.now()
   local trouble = self.guards:why_refuse(began + server.timing.request_timeout / 2)
   if trouble then
-    return nil, errors.new("temporarily_unavailable", for_client(trouble))
+    return nil, errors.new("temporarily_unavailable", for_client(trouble, self.guards:is_waiting()))
   elseif not self.admission:has_room(bytes) then
     server.status:note_refusal()
     return nil, overloaded()

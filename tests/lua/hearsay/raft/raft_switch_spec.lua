@@ -74,12 +74,12 @@ function Run:check(limit)
   return state
 end
 
-local function begin(seed, count, args)
+local function begin(seed, count, args, network)
   local self = setmetatable({ random = randoms.stream(seed, "load"), ops = {}, args = args or {} },
     Run)
   self.nodes = testing.start("tests/lua/fixtures/raft_limit.lua",
-    { nodes = count or 3, seed = seed, latency = 2, disk = self.args.durable ~= false,
-      args = args })
+    { nodes = count or 3, seed = seed, latency = not network and 2 or nil, network = network,
+      disk = self.args.durable ~= false, args = args })
   self.ids = self.random:shuffle({ table.unpack(self.nodes.ids) })
   self.nodes:run(1)
   self:send()
@@ -127,6 +127,34 @@ for seed = 1, tonumber(os.getenv("SEEDS")) or 1 do
       assert.matches("that of raft_limit.lua.* limit=5", run:refusal(run.ids[3]))
       run:roll(NEW, { run.ids[3] })
       run:check(5)
+    end)
+
+    it("does not hold up the last old node for a large state, and the others catch up", function()
+      local run = begin(seed, nil, { ballast = 600000 },
+        { regions = { "slow" }, latency = { { 2 } }, bandwidth = { default = 1 } })
+      run:roll(NEW, { run.ids[1], run.ids[2] })
+      local began = run.nodes:now()
+      run.nodes:stop(run.ids[3])
+      assert.is_true(run.nodes:now() - began < 6) -- the transfer would outlast the drain's 9 s
+      run:start(run.ids[3], NEW)
+      assert.truthy(run.nodes:ask(run.ids[3], { type = "add", id = 0, size = 5 }))
+      run.nodes:run(15)
+      for _, id in ipairs(run.ids) do
+        assert.is_nil(run:refusal(id))
+      end
+    end)
+
+    it("converts the data while a node is down, which then catches up", function()
+      for _, returns_with in ipairs({ {}, { limit = 5, version = 1 } }) do
+        local run, new = begin(seed), { limit = 5, version = 1 }
+        run.nodes:kill(run.ids[3])
+        run:roll(new, { run.ids[1], run.ids[2] })
+        assert.truthy(run.nodes:ask(run.ids[1], { type = "add", id = 0, size = 5 }))
+        run:start(run.ids[3], returns_with)
+        assert.equal(returns_with.version == nil, run:refusal(run.ids[3]) ~= nil)
+        run:roll(new, { run.ids[3] })
+        assert.equal(1, run:check(5).upgrades)
+      end
     end)
 
     for count = 1, 5 do

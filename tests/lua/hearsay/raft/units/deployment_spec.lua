@@ -111,7 +111,28 @@ describe("invariant 18: a Raft follower with another `apply`", function()
   end)
 end)
 
+describe("a Raft server without a leader", function()
+  it("stops at once only if it cannot serve anyway", function()
+    local halted = start("a")
+    halted.server.machine:halt("has stopped")
+    halted:deliver("live", "live_stop", {})
+    assert.equal(1, #halted:await("live_stop_ok"))
+    for name, replies in pairs({ a = 0, b = 1 }) do
+      local host = start(name, { earlier = waiting() })
+      host:deliver("live", "live_stop", {})
+      host:run(0.1)
+      assert.equal(replies, #host:take("live_stop_ok"))
+    end
+  end)
+end)
+
 describe("a request at a waiting Raft server", function()
+  it("tells a real client why, but not the script's name", function()
+    local host = waiting()
+    host.calls.is_live = true
+    assert.matches("^this node waits for a deployment;", host:change(1).err.text)
+  end)
+
   it("is refused at once while the leader serves", function()
     local err = waiting():change(1).err
     assert.equal(11, err.code)
@@ -165,6 +186,15 @@ describe("the status of a waiting Raft server", function()
     assert.same({ true, {}, 0 },
       { host.latest("lag").is_behind, host.problems, host:count("lags"), host.not_serving })
     assert.same({}, after(waiting({ entry(1, 1) }), 1).problems)
+  end)
+
+  it("notes the last rules of its log, or that it lacks only the state", function()
+    for name, note in pairs({ c = "that of c.lua$", b = "leader's state.* changes of a.lua$" }) do
+      assert.matches(note, after(waiting({ entry(1, 1), names(name) }), 1).latest("note").text)
+    end
+    local host = after(waiting(), 1)
+    host.server.machine:halt("has stopped")
+    assert.is_nil(after(host, 1).latest("note").text)
   end)
 
   it("names the script that it needs if no node serves", function()

@@ -92,6 +92,16 @@ describe("Raft's replay", function()
       host:require("hearsay.raft.guards.history").read(host.disk, 3).errors })
   end)
 
+  it("warns of a new error in the last entry that it has applied", function()
+    local host = commit(start(commit(start(), 2), NO_2), 2)
+    assert.equal(1, host:count("warning raft: entry 2 was applied without an error"))
+  end)
+
+  it("records its script and each error once", function()
+    local host = commit(commit(start(nil, NO_2), 2), 3)
+    assert.same({ 0, 0 }, { host.disk.stored:last("scripts"), host.disk.stored:last("applied") })
+  end)
+
   it("restarts the watchdog for each record", function()
     local host, slices = start(), 0
     local history = host.server.machine.guards.history

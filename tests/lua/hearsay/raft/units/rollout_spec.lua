@@ -283,13 +283,26 @@ describe("a Raft leader that serves", function()
     assert.same({ 5, false }, offers(host, BLOCKED, BLOCKED))
   end)
 
-  it("gives that up after a second if it has a disk", function()
-    for has_no_disk, expected in pairs({ [false] = { "n1" }, [true] = {} }) do
+  it("gives that up after a second if it has a disk, and stops without a successor", function()
+    for has_no_disk, expected in pairs({ [false] = 1, [true] = 0 }) do
       local host = leader("a", { names("a"), entry(1, 1) }, { has_no_disk = has_no_disk })
       serve(host, 0.1, BLOCKED, BLOCKED)
       host:deliver("live", "live_stop", {})
-      serve(host, 1.2, BLOCKED, BLOCKED)
-      assert.same(expected, { successor(host) })
+      serve(host, 0.9, BLOCKED, BLOCKED)
+      assert.is_true(host.server:is_leader())
+      serve(host, 0.3, BLOCKED, BLOCKED)
+      assert.same({ expected }, { #host:take("live_stop_ok"), successor(host) })
+    end
+  end)
+
+  it("then hands over instead if a follower has the state, or its script is still busy", function()
+    for pending, first in pairs({ [0] = READY, [100] = BLOCKED }) do
+      local host = busy()
+      function host.calls.pending() return pending end
+      serve(host, 0.1, BLOCKED, BLOCKED)
+      host:deliver("live", "live_stop", {})
+      serve(host, 1.2, first, BLOCKED)
+      assert.equal("n1", successor(host))
     end
   end)
 
