@@ -24,7 +24,7 @@
 local c_module = require "sim.program.c_module"
 local check = require "sim.diagnosis.spec_mistakes"
 local clusters = require "sim.run.cluster"
-local drain = require "sim.run.drain"
+local drain = require "sim.nemesis.drain"
 local expect = require "hearsay.internal.expect"
 local failure = require "hearsay.internal.failure"
 local fidelity = require "sim.diagnosis.fidelity"

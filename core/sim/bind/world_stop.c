@@ -1,4 +1,4 @@
-/*** The methods of hearsay.world that stop a script cleanly. lua/sim/run/drain.lua calls them in
+/*** The methods of hearsay.world that stop a script cleanly. lua/sim/nemesis/drain.lua calls them in
  * the order of this file.
  * @module hearsay.world */
 #include "sim/bind/world_box.h"

@@ -1,6 +1,6 @@
 --- The deployment of a run with --from. Its steps are the faults `deploy` and `rollback`: some
---- nodes stop cleanly when the window begins (sim.run.drain), and start with the new or the old
---- script when it ends. A step leaves out the nodes that have its script already.
+--- nodes stop cleanly when the window begins (sim.nemesis.drain), and start with the new or the
+--- old script when it ends. A step leaves out the nodes that have its script already.
 ---
 --- A *rollout* takes the steps that --faults does not list, one node after another, as an operator
 --- would. It begins during the load if --faults has no `deploy`. In any case it completes the
@@ -13,7 +13,7 @@
 --- converted its data, the manual allows no rollback, so such steps are left out, and the rollout
 --- goes forward.
 
-local drain = require "sim.run.drain"
+local drain = require "sim.nemesis.drain"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local overlap = require "sim.nemesis.overlap"

@@ -2,7 +2,6 @@
 --- and the command that repeats it.
 
 local accounts = require "sim.show.account"
-local deployment = require "sim.shrink.deployment"
 local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
 local header = require "sim.show.header"
@@ -64,6 +63,29 @@ local function reach_of(found)
     format.join(found.needs, " or "))
 end
 
+-- Says in a sentence or two what a deployment has to do with a failure.
+---@param role sim.DeploymentRole
+---@return string
+local function describe_role(role)
+  local change = ("%s over %s"):format(role.new, role.old)
+  if role.cause == "script" then
+    return format.clean(("%s fails like this by itself, so deploying %s is not the cause.")
+      :format(role.culprit, change))
+  end
+  local cause = ("This happens when %s is deployed over %s."):format(role.new, role.old)
+  if role.cause == "change" then
+    cause = ("Deploying %s causes this, since the run passes with either alone."):format(change)
+  elseif role.cause == "restart" then
+    cause = ("Restarting the nodes of %s causes this, with or without deploying %s.")
+      :format(role.culprit, change)
+  end
+  local rollback = "The run has a rollback, which it may not need."
+  if role["needs-rollback"] ~= nil then
+    rollback = role["needs-rollback"] and "It needs the rollback." or "It needs no rollback."
+  end
+  return format.clean(cause .. " " .. rollback)
+end
+
 -- Says which faults cause a failure, and whether Maelstrom can produce it.
 ---@param found sim.Shrunk
 ---@return string
@@ -71,7 +93,7 @@ local function reason_of(found)
   if found.deployment then
     local has_others = found.deployment.cause == "script" or found["failing-seeds"] == 1
       or lists.find(found.causes, function(name) return not faults.traits(name).is_step end)
-    return deployment.describe(found.deployment) .. (has_others and " " .. cause_of(found) or "")
+    return describe_role(found.deployment) .. (has_others and " " .. cause_of(found) or "")
   elseif found.account.policy == "hearsay" then -- Maelstrom does not have these rules
     return cause_of(found)
   elseif found.faults == 0 and found.maelstrom and not found.swallowed then

@@ -2,7 +2,6 @@
 --- new script may fail by itself, or whenever its nodes restart.
 
 local description = require "sim.options.description"
-local format = require "sim.base.format"
 local from = require "sim.options.from"
 local lists = require "sim.base.lists"
 local scenario = require "sim.shrink.scenario"
@@ -72,29 +71,6 @@ function deployment.role(trials, first, causes)
     role["needs-rollback"] = false
   end
   return role
-end
-
---- Says in a sentence or two what a deployment has to do with a failure.
----@param role sim.DeploymentRole
----@return string
-function deployment.describe(role)
-  local change = ("%s over %s"):format(role.new, role.old)
-  if role.cause == "script" then
-    return format.clean(("%s fails like this by itself, so deploying %s is not the cause.")
-      :format(role.culprit, change))
-  end
-  local cause = ("This happens when %s is deployed over %s."):format(role.new, role.old)
-  if role.cause == "change" then
-    cause = ("Deploying %s causes this, since the run passes with either alone."):format(change)
-  elseif role.cause == "restart" then
-    cause = ("Restarting the nodes of %s causes this, with or without deploying %s.")
-      :format(role.culprit, change)
-  end
-  local rollback = "The run has a rollback, which it may not need."
-  if role["needs-rollback"] ~= nil then
-    rollback = role["needs-rollback"] and "It needs the rollback." or "It needs no rollback."
-  end
-  return format.clean(cause .. " " .. rollback)
 end
 
 return deployment
