@@ -36,10 +36,10 @@ function data.main(opts)
     io.stdout:write(line)
   end)
   io.stdout:flush()
-  for _, problem in ipairs(listing.problems) do
+  for _, problem in ipairs(listing.unread) do
     io.stderr:write("hearsay: ", problem, "\n")
   end
-  if listing.problems[1] then
+  if listing.unread[1] then
     return 1
   elseif opts.object and not listing.has_match then
     local names = table.concat(sorted.keys(listing.objects), ", ")

@@ -31,7 +31,7 @@ local RAFT_FILES = { ["raft.log"] = raft.print_log, ["raft.rescue"] = raft.print
 ---@field write fun(line: string)
 ---@field objects table<string, true?> the names of all objects that were found
 ---@field has_match? boolean whether an object was wanted
----@field problems string[] a sentence for each part that could not be read
+---@field unread string[] a sentence for each part that could not be read
 ---@field archive? sim.data.Archive
 local Listing = {}
 Listing.__index = Listing
@@ -72,12 +72,12 @@ function Listing:try(label, member, read)
   end)
   failure.need(damage ~= "interrupted", damage)
   if damage then
-    table.insert(self.problems, damage)
+    table.insert(self.unread, damage)
     return
   end
   local ok, why = pcall(read)
   if type(why) == "string" then
-    table.insert(self.problems, ("cannot read %s: %s"):format(label, why))
+    table.insert(self.unread, ("cannot read %s: %s"):format(label, why))
   elseif not ok then
     error(why, 0) -- a failure, as when the output is closed
   end
@@ -128,7 +128,7 @@ function Listing:print_backup(path)
     end)
   end
   local gaps = archive.manifest.gaps
-  table.move(gaps, 1, #gaps, #self.problems + 1, self.problems)
+  table.move(gaps, 1, #gaps, #self.unread + 1, self.unread)
 end
 
 -- A script keeps its files in a folder that has the node's id as its name.
@@ -174,7 +174,7 @@ end
 ---@param write fun(line: string)
 ---@return sim.data.Listing
 function data.print(path, wanted, write)
-  local self = setmetatable({ wanted = wanted, write = write, objects = {}, problems = {} },
+  local self = setmetatable({ wanted = wanted, write = write, objects = {}, unread = {} },
     Listing)
   if system.is_folder(path) then
     self:print_folder(path)

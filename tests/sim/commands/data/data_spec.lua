@@ -1,3 +1,4 @@
+-- #slow
 -- `./sim data` on the folders of nodes. tests/live/backup_spec.lua has it read backups.
 
 local json = require "hearsay.json"
@@ -14,7 +15,7 @@ local RUN = [[mkfifo in out; %s/node --data store %s/tests/helpers/all_kinds.lua
   %s/sim data store/n0 >running
   kill -9 $!]]
 
-describe("./sim data #slow", function()
+describe("./sim data", function()
   local sh = shell.open(teardown)
 
   local function data(words)
