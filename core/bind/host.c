@@ -9,10 +9,10 @@
  *
  * statements.c adds the library's statements, and log.c has `abandon_log`. */
 #include "bind/bind.h"
+#include "bind/main_part.h"
 #include "node/disk/recovery.h"
 #include "node/inspect/contents.h"
 #include "node/intake.h"
-#include "node/main_part.h"
 #include "node/message.h"
 #include "node/node.h"
 #include "node/tasks/handover.h"
@@ -446,6 +446,8 @@ int bind_host(lua_State *L)
                                        {"upvalue", upvalue},
                                        {"will_retry", will_retry},
                                        {nullptr, nullptr}};
+  if (!state_data(L)->is_sandboxed) /* the library loads this module before the script */
+    main_part_open(L);
   luaL_newlib(L, functions);
   bind_library_statements(L);
   lua_pushboolean(L, node_is_live(node_of(L)));

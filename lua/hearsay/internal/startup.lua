@@ -24,7 +24,7 @@ local PART = "on_init" -- the name under which the start reports the node's heal
 
 local running = coroutine.running
 
---- What the main part has read, and which calls it has deferred: see core/node/main_part.h.
+--- What the main part has read, and which calls it has deferred: see core/bind/main_part.h.
 ---@class hearsay.internal.MainPart
 ---@field variables? table<string, true>
 ---@field files? table<string, true>

@@ -1,4 +1,4 @@
-#include "node/main_part.h"
+#include "bind/main_part.h"
 
 #include "node/node.h"
 #include "node/node_data.h"

@@ -7,8 +7,8 @@
  *   files       the set of the paths that it has tried to read. Devices are left out
  *   has_stream  true if it has opened a pipe or a socket, which cannot be read again
  *   calls       a list of {function, argument, ..}, from node.spawn and node.after */
-#ifndef HEARSAY_NODE_MAIN_PART_H
-#define HEARSAY_NODE_MAIN_PART_H
+#ifndef HEARSAY_BIND_MAIN_PART_H
+#define HEARSAY_BIND_MAIN_PART_H
 
 #include <lua.h>
 
