@@ -110,7 +110,7 @@ end
 local function find_sources(self, ballots, majority)
   self.sources = {}
   for id, ballot in pairs(ballots) do
-    if id ~= node.id and ballot.vote and ballot.standing ~= "outvoted" then
+    if ballot.vote and ballot.standing ~= "outvoted" then
       self.sources[id] = majority == nil or ballot.vote == majority
     end
   end

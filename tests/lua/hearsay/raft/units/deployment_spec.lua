@@ -37,6 +37,12 @@ describe("invariant 18: a Raft follower with another `apply`", function()
     assert.same({ { 1 }, host.node.ids }, { host.list, host.latest("wait").ids })
   end)
 
+  it("leaves the `upgrade` of another script to that script, even if it has served", function()
+    local host = start("a", { version = 2 })
+    send(host, { names("a"), names("b", 1) })
+    assert.same({ {}, "state" }, { host.list, heartbeat(host).lacks })
+  end)
+
   it("is blocked once a scheduled operation is due, unless the entry names rules", function()
     local host = start("b")
     scripts.install(host, 1, "a", '"schedule":[["due",50,1,"7"]]')

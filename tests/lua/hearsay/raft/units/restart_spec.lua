@@ -188,6 +188,11 @@ describe("Raft's memory of its group", function()
     assert.equal(1, #start(start(nil, { count = 4 }), { count = 2 }).health)
   end)
 
+  it("records how far it has applied its log alone, once it has taken a write", function()
+    local machine = write(alone(commit(start(), 2))).server.machine
+    assert.equal(machine.applied, machine.guards.history.applied)
+  end)
+
   it("invariant 15: refuses to return after a write, also one in a snapshot", function()
     for _, snapshot in ipairs({ 1, 1000 }) do
       local apart = alone(write(alone(commit(start(), 2), snapshot)))

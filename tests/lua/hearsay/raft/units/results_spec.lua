@@ -23,6 +23,20 @@ describe("a change of a Raft group", function()
     assert.same({ { tags = { "a" } } }, list)
   end)
 
+  it("tells the host while `apply` runs, and makes a refusal in it a plain result", function()
+    local roles, refusal = {}, require("hearsay.errors").new("abort")
+    refusal.is_refusal = true
+    local host = bench.leader({ apply = function()
+      table.insert(roles, "runs")
+      return nil, refusal
+    end }, { count = 1 })
+    function host.calls.set_role(role) table.insert(roles, role or "none") end
+    local change = host:change(1)
+    host:run(0.1)
+    assert.same({ { "apply", "runs", "none" }, 14 },
+      { roles, change.err.code, change.err.is_refusal })
+  end)
+
   it("returns the result as it was at its entry, and not the state itself", function()
     local host, list = keeper()
     local first, second = host:change({ n = 1 }), host:change({ n = 2 })

@@ -37,6 +37,12 @@ describe("a Raft server in a vote", function()
     end
   end)
 
+  it("does not count as repaired if it gets a snapshot only because it lags", function()
+    local host = follower()
+    host:part(9, bench.snapshot_text({ 7 }))
+    assert.same({ { 7 }, false }, { host.list, host.server.machine.guards.verdict.was_repaired })
+  end)
+
   it("wants no other state if it is in the majority", function()
     local host = follower()
     local verdict = host.server.machine.guards.verdict

@@ -131,7 +131,8 @@ describe("a Raft server with a version", function()
   it("replays an upgrade that no snapshot has yet, without a further copy", function()
     local first = start(3)
     first.expects_errors, first.disk.failures.insert = true, "full"
-    assert.same(UPGRADED, commit(start(4, commit(first))).list)
+    local host = commit(start(4, commit(first)))
+    assert.same({ UPGRADED, 0 }, { host.list, host.server.machine.guards.versions.copied })
   end)
 
   it("warns if it cannot make the copy", function()
@@ -149,6 +150,11 @@ describe("a Raft server with a version", function()
       assert.same({ 11, {}, 1 }, { host:read().err.code, host.sent, host.version() })
       assert.same(UPGRADED, commit(start(3, host)).list)
     end
+  end)
+
+  it("also stops without a disk", function()
+    local host = bench.start({ version = 3, upgrade = function() error("typo") end })
+    assert.matches("`upgrade` failed", commit(host).not_serving)
   end)
 
   it("also stops for an error without a value", function()
