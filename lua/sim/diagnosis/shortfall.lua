@@ -24,7 +24,9 @@ local shortfall = {}
 local function why_idle(run, of)
   local fault, opts = faults.get(of.fault), run.opts
   local is_of_messages = fault.needs_traffic or fault.strikes == "links"
-  if of.windows == 0 and #opts.nodes == 1 then
+  if of.windows == 0 and of.fault == "rollback" then
+    return "no node had the new script then, or Raft had converted its data"
+  elseif of.windows == 0 and #opts.nodes == 1 then
     return "there is only one node"
   elseif is_of_messages and run.counts.servers.sent == 0 then
     return "the nodes sent messages only to clients"
