@@ -97,6 +97,9 @@ function Effects:add_function(fn)
     local name, value = host.upvalue(fn, index)
     if code and value == _G and name == "_ENV" then
       self:add_globals(code)
+    elseif name == "_ENV" then -- we do not know which of its names are fields of this table
+      self.writes = true
+      self:add(value)
     else
       self:add_variable(value, not code or code.active_uses[name], not code or code.roots[name])
       self.variables[name] = self.variables[name] or not code or code.targets[name]

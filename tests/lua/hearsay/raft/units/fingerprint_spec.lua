@@ -208,6 +208,9 @@ describe("a call that the main part has deferred", function()
     ["function t:a() return X end"] = true,
     ["print(next(rows), t:get(1), X)"] = false, ["for _ in pairs(t) do m = X end"] = false,
     ["node.other = #rows + #t.list + X"] = false,
+    ["print(#t.list:set(X))"] = true, ["group[m] = X"] = true, ["group:add(X)"] = false,
+    ["print(rows[1], t.a.b, X)"] = false, ["other.x = t.a + X"] = false,
+    ["print({ rawset = X })"] = false,
     ["print(n, t.a, limit, global, X)"] = false, ["print(#rows, #t.list, X)"] = false,
     ["m = n + X"] = false, ["t.b = X"] = false, ["group:change(X)"] = false,
     ["print({ type = X })"] = false, ["node.log(node.limit, X)"] = false,
@@ -219,6 +222,15 @@ describe("a call that the main part has deferred", function()
       end
     end)
   end
+
+  it("counts if it has other globals, another name for them, or no source", function()
+    for _, setup in ipairs({ "do local _ENV = t node.spawn(function() a = X end) end",
+      "local all = _G node.spawn(function() all.global = X end)",
+      "node.spawn(load('global = X', '=f', 't', _G))" }) do
+      assert.is_false(survives(with_apply(NODE .. "_G.global = 0 local t = { a = 0 }\n" .. setup,
+        "return t.a, global")), setup)
+    end
+  end)
 
   it("counts if it reaches the state through a key, or through a field of the group", function()
     for _, setup in ipairs({ "local u = { [t] = true } node.spawn(function() next(u).a = X end)",
