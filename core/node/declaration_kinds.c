@@ -101,8 +101,10 @@ const struct declaration_kind declaration_kinds[] = {
   {"survived fault", SIM, {TEXT("name", KEY)}},
   /* This node may lose this file. */
   {"replaceable file", SIM, {TEXT("id", KEY), TEXT("name", REQUIRED)}},
+  /* A Raft script has this version. */
+  {"script version", SIM, {INTEGER("version", KEY)}},
   /* Raft has begun to convert its data, so a script of an earlier version can no longer run. */
-  {"converted data", SIM, {}},
+  {"converted data", SIM, {INTEGER("version", KEY)}},
   /* A Raft server has passed its state through `save` and `load`. `saved` is how that began. */
   {"reload", SIM, {TEXT("id", KEY), INTEGER("entry", KEY), TEXT("saved", REQUIRED)}},
   /* In that reload, `load` has read these fields, which the saved state lacked. */

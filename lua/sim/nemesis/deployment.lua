@@ -58,10 +58,16 @@ function Deployment:has(id, name)
   return (self.step_of[id] or "rollback") == name
 end
 
+-- Whether each script that has run can read the data.
 ---@private
 ---@return boolean
 function Deployment:can_roll_back()
-  return not self.cluster.world:declarations("converted data")[1]
+  local world = self.cluster.world
+  return not lists.find(world:declarations("converted data"), function(data)
+    return lists.find(world:declarations("script version"), function(script)
+      return script.version < data.version
+    end)
+  end)
 end
 
 -- Stops a node, and returns the function that starts it with the script of a step. If another fault

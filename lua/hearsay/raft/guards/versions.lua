@@ -26,6 +26,7 @@ local versions = {}
 ---@return raft.Versions
 function versions.new(server, history)
   local own = server.options.version or 0
+  host.declare("script version", own)
   return setmetatable({ server = server, history = history, own = own, group = 0, copied = 0 },
     Versions)
 end
@@ -99,9 +100,8 @@ function Versions:prepare(index, version)
   elseif history and index > math.max(1, history.applied) and self.copied ~= index then
     node.spawn(copy_state, self, index)
     return false
-  elseif index > 1 then
-    host.declare("converted data")
   end
+  host.declare("converted data", version)
   return true
 end
 

@@ -32,14 +32,14 @@ describe("a Raft server with a version", function()
     host:elect()
     host:ack("n1")
     assert.same({ { "0>4" }, 4, 0 }, { host.list, host.version(), #host.copies })
-    assert.is_nil(host.latest("converted data"))
   end)
 
-  it("tells the simulator of a later upgrade, which rules out a rollback", function()
-    local host = start(3)
+  it("tells the simulator its version and the data's, which decide about a rollback", function()
+    local host = start(4)
     host:append({ entries = { { 1, false }, { 1, false, 0, "keep", 3 } }, commit = 2 })
     host:run(0.1)
-    assert.is_true(host.latest("converted data"))
+    assert.same({ 4, 3 },
+      { host.latest("script version"), host.latest("converted data") })
   end)
 
   it("names its version once on_init has ended, or has had its time", function()
