@@ -172,6 +172,9 @@ function Follower:accept_leader(id, body)
     self.term, self.match, self.draft, self.early = body.term, nil, nil, {}
     self.leader_commit, self.snapshot_from = 0, nil
   end
+  if self.snapshot_from and server.log.snapshot.index > self.snapshot_from then
+    self.snapshot_from = nil -- the offered snapshot may now be older than the start of the log
+  end
   local from = not self.snapshot_from
     and self.guards:wanted_snapshot(id, self.leader_commit, body.offer)
   if from then

@@ -220,6 +220,15 @@ describe("the status of a waiting Raft server", function()
 end)
 
 describe("the offer of a snapshot", function()
+  it("lapses once the follower has a newer snapshot of its own", function()
+    local host = waiting({ names("b"), entry(1, 1), entry(1, 2), names("a") })
+    host.server.follower.snapshot_from = 3
+    host:call(function() host.server.machine:write_snapshot(false) end)
+    host:run(0.1)
+    scripts.install(host, 4, "b", nil, { 1, 2 })
+    assert.same({ 5, 5 }, { host.server.log.snapshot.index, host.server.log:last() })
+  end)
+
   it("commits the entries that the snapshot covers", function()
     local host = waiting()
     send(host, { entry(1, 1), entry(1, 2), entry(1, 3) }, { commit = 1 })
