@@ -70,6 +70,15 @@ function Deployment:can_roll_back()
   end)
 end
 
+--- Call this before a node starts again. If the data has been converted, it gets the new script,
+--- since the old one would refuse to start.
+---@param id string
+function Deployment:before_restart(id)
+  if not self:can_roll_back() then
+    self.step_of[id], self.cluster.commands[id] = "deploy", self.releases.deploy.command
+  end
+end
+
 -- Stops a node, and returns the function that starts it with the script of a step. If another fault
 -- holds the node down, it gets that script when the last of them ends.
 ---@private

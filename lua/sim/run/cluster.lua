@@ -322,6 +322,9 @@ end
 -- that `setup(id)` returns, such as the topology. It runs `commands[id]`, if that is set. Raises a
 -- failure if the script does not load.
 function Cluster:restart(id)
+  if self.deployment then
+    self.deployment:before_restart(id)
+  end
   local command = self.commands[id]
   self:record(id, "started")
   failure.need(self.world:start(id, command))
