@@ -3,6 +3,7 @@
 -- @module live.script_hash
 
 local script_hash = require "hearsay.internal.script_hash"
+local secrets = require "live.secrets"
 local system = require "sim.base.system"
 local worlds = require "hearsay.world"
 
@@ -26,7 +27,8 @@ local function read_module(folder, module)
   return nil
 end
 
---- Hashes the script, its parameters, and the modules in its folder that it requires.
+--- Hashes the script, its parameters except passwords, and the modules in its folder that it
+--- requires.
 ---@param command string[]
 ---@return string? hash nil if the command names no script on this machine
 ---@return live.Source[]? sources the script, and then those modules
@@ -34,7 +36,7 @@ return function(command)
   for i, word in ipairs(command) do
     local path = word:find("%.lua$") and worlds.find_script(word)
     if path then
-      local arguments = table.move(command, i + 1, #command, 1, {})
+      local arguments = secrets.hide(table.move(command, i + 1, #command, 1, {}))
       local sources = { { name = path:match("[^/]*$"), text = system.read(path) or "" } }
       local hash = script_hash.of(sources[1].text, arguments, function(name)
         local module = read_module(path:match("^.*/") or "", name)

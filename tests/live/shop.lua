@@ -7,7 +7,7 @@ local shell = dofile("tests/helpers/shell.lua")
 local SCRIPT = [[
 local kv, node = require "hearsay.kv", require "hearsay"
 local key_of = require "shop.keys"
-node.parameters({ db = "" }, ...)
+node.parameters({ db = "", password = "" }, ...)
 local state = require("hearsay.dict").new()
 local map = require("hearsay.durable").keep("map", require("hearsay.crdt.map").new())
 require("hearsay.crdt.gossip").start(map)

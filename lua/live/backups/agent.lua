@@ -13,6 +13,7 @@ local machine = require "hearsay.machine"
 local parameters = require "hearsay.internal.parameters"
 local protocol = require "live.backups.protocol"
 local script_hash = require "live.script_hash"
+local secrets = require "live.secrets"
 local stagings = require "live.backups.staging"
 
 local IDLE_SECONDS = 300
@@ -58,8 +59,7 @@ local function free(session)
   session.cut, session.texts, session.staging = nil, nil, nil
 end
 
--- Returns a script's name and parameters, or the command of another program, without any login in
--- a URL.
+-- Returns a script's name and parameters, or the command of another program, without passwords.
 ---@param command string[]
 ---@return string[]
 local function words_of(command)
@@ -71,7 +71,14 @@ local function words_of(command)
       break
     end
   end
-  return lists.map(words, function(word) return (word:gsub("://[^/%s]*@", "://")) end)
+  return secrets.hide(words)
+end
+
+--- Describes the program that a command would run now.
+---@param command string[]
+---@return {script: string?, words: string[]}
+function agents.program_of(command)
+  return { script = script_hash(command), words = words_of(command) }
 end
 
 -- A backup has the layout of store/live/CLUSTER/ID, where a script's files are in a subfolder. With
