@@ -167,6 +167,17 @@ function Claim:take(id, holder, disk, may_evict)
   return "ours"
 end
 
+-- Whether a holder in the bucket came before us. Revisions show that only within one bucket. If an
+-- earlier bucket has come back, it names a former host of our disk.
+---@param holder live.Holder
+---@return boolean
+function Claim:succeeds(holder)
+  if self.bucket_id == self.bucket.id then
+    return holder.revision < self.revision and self:probe(holder.name) ~= "here"
+  end
+  return holder.disk == self.disk and self:probe(holder.name) == "gone"
+end
+
 --- Checks that the id is still ours. A read may be stale, so this writes what it has read. It takes
 --- the id again if the servers have lost our write.
 ---@return boolean? is_ours nil if that is unknown
@@ -176,9 +187,7 @@ function Claim:confirm()
   if not holder then
     return nil, why
   end
-  local is_ours = holder.name == nil or holder.name == self.name
-    or self.bucket_id == self.bucket.id and holder.revision < self.revision
-    and self:probe(holder.name) ~= "here"
+  local is_ours = holder.name == nil or holder.name == self.name or self:succeeds(holder)
   local revision, reason, is_read_only = self.bucket:put("seat." .. self.id,
     is_ours and self.name or holder.name, holder.revision)
   if is_read_only and holder.name == self.name then

@@ -122,6 +122,15 @@ describe("a claim of live", function()
       assert.is_false((claim:confirm()))
     end)
 
+    it("the record of a former host of its disk, in a bucket that has come back", function()
+      claim.bucket.id = "earlier"
+      world:hold("n0", claim.disk, "silent")
+      assert.is_false((claim:confirm()))
+      world:hold("n0", claim.disk)
+      assert.is_true((claim:confirm()))
+      assert.equal(claim.name, world.values["seat.n0"])
+    end)
+
     it("an id that is free in a new bucket", function()
       world.values["seat.n0"], world.revisions["seat.n0"], claim.bucket.id = nil, nil, "new"
       assert.is_true((claim:confirm()))
