@@ -5,8 +5,9 @@
 --
 -- ID.claim is the claim file. It holds the disk id of this copy of the node's data, and the id of
 -- the bucket that holds the claim. live.host explains these terms. If the services' data is in
--- another bucket, the field `origin` names that one (live.history). A folder may lack its claim
--- file: live.id_rules decides whether a host may use it, and the host then writes the file.
+-- another bucket, the field `origin` names that one (live.history). It is false if the node has
+-- never used the services. A folder may lack its claim file: live.id_rules decides whether a host
+-- may use it, and the host then writes the file.
 --
 -- Every program finds its folder in the environment variable HEARSAY_DATA.
 --
@@ -132,7 +133,8 @@ end
 function Folder:read_claim()
   local claim = json.decode(system.read(self.claim_path) or "")
   if type(claim) == "table" and type(claim.disk) == "string" and claim.disk:find("^%x+$") then
-    self.disk, self.bucket, self.origin = claim.disk, claim.bucket, claim.origin or claim.bucket
+    self.disk, self.bucket = claim.disk, claim.bucket
+    self.origin = claim.origin ~= false and (claim.origin or claim.bucket) or nil
   end
 end
 
@@ -208,13 +210,16 @@ end
 ---@return boolean? ok
 ---@return string? why
 function Folder:write_claim(disk, bucket, origin)
-  origin = origin or self.origin or bucket
+  origin = origin or self.origin
   if not self.file or disk == self.disk and bucket == self.bucket and origin == self.origin then
     return true
   end
   self.disk, self.bucket, self.origin = disk, bucket, origin
-  local ok, why = self.file:replace(json.encode({ disk = disk, bucket = bucket,
-    origin = origin ~= bucket and origin or nil }, true))
+  local claim = { disk = disk, bucket = bucket }
+  if origin ~= bucket then
+    claim.origin = origin or false
+  end
+  local ok, why = self.file:replace(json.encode(claim, true))
   return ok, why and ("%s: %s"):format(self.claim_path, why)
 end
 

@@ -5,11 +5,11 @@
 -- none of its node's data claims the id only if it can replace that node, so a start on empty
 -- folders changes nothing. `release_ids` lifts that rule.
 --
--- **The bucket.** Each claim file names the *origin*, the bucket that has the services' data. A
--- process that finds another bucket writes the origin to that bucket's key `history`, so that
--- machines without a claim file learn of the loss too. The services then refuse all requests, until
--- the origin is back or `accept_bucket` has overwritten the key. We do not ask whether the origin
--- had any values: a cluster that uses no service never notices the refusal.
+-- **The bucket.** Once a node has used the services, its claim file names the *origin*, the bucket
+-- that has their data. A running process remembers the origin in any case. A process that finds
+-- another bucket writes the origin to that bucket's key `history`, so that the other machines learn
+-- of the loss too. The services then refuse all requests, until the origin is back or
+-- `accept_bucket` has overwritten the key. A cluster that uses no service never notices that.
 --
 -- Both permissions act once, since the nodes record their new data, and since the next bucket
 -- lacks the key.
@@ -130,10 +130,16 @@ function History:refresh()
   return self.failure
 end
 
+--- Whether we have yet to look at the current bucket.
+---@return boolean
+function History:is_behind()
+  return self.looked_in ~= self.bucket.id
+end
+
 --- Looks at each bucket once. That is enough for a host, which only has to report a loss.
 ---@return string? why the error of JetStream
 function History:follow()
-  return self.looked_in ~= self.bucket.id and self:refresh() or nil
+  return self:is_behind() and self:refresh() or nil
 end
 
 return history

@@ -53,16 +53,17 @@
 -- 4. A host that has found a newer claim of another host on its id never gets a lease again.
 -- 5. Once another disk has held an id, a program that keeps data never starts on the old data,
 --    unless the operator deletes the claim file and gives --id.
--- 6. A program that keeps data gets an id of a formed cluster only with that id's folder, or with
---    --id. If NATS has lost the bucket, a host without a folder takes an id provisionally, and
---    gives it up when a greeting shows that the cluster has run before.
+-- 6. A program that keeps data gets an id of a formed cluster only with that id's folder, with
+--    --id, or once an operator has released the id. If NATS has lost the bucket, a host without a
+--    folder takes an id provisionally, and gives it up when a greeting shows that the cluster has
+--    run before.
 -- 7. No program starts before the cluster has formed. After that, a host waits for no other host,
 --    unless it has a region, and the bucket has none for that host.
 -- 8. A drain closes the program's input within --drain seconds, and kills the program 1 s later.
 -- 9. If a node has had data, a host without that data claims its id only while at least half of the
 --    nodes that have had data run with theirs, or after `hearsay live start-empty` (live.history).
 -- 10. The services serve from no other bucket than the one that has their data, unless that command
---    has accepted it.
+--    has accepted it. Neither 9 nor 10 guards the start of a host with --allow-faults.
 -- @module live.host
 
 local agents = require "live.backups.agent"
@@ -262,6 +263,14 @@ function Host:tend_drain(now)
   end
 end
 
+-- Returns the origin for the claim file, once the node has had to do with the services. So the
+-- folder of a mere try, or of a test, does not stop the services of a later cluster.
+function Host:origin()
+  local has_served = self.services_state and self.services_state.has_served
+  local is_user = (self.program.uses_services or has_served) and not self.opts.allow_faults
+  return (self.folder.origin or is_user) and self.history.origin or nil
+end
+
 -- Does all that is not a message.
 function Host:tick(now)
   self:watch_server()
@@ -279,8 +288,7 @@ function Host:tick(now)
     self.peers:set_graph(self.program:graph())
     self.peers:tick(now, self.lease.epoch, self.folder)
     self.folder:lock() -- a host that wanted the same id may have had the lock when we claimed it
-    local _, why = self.folder:write_claim(self.claim.disk, self.claim.bucket_id,
-      self.history.origin)
+    local _, why = self.folder:write_claim(self.claim.disk, self.claim.bucket_id, self:origin())
     if why then
       self.log:say(why)
     end

@@ -43,6 +43,7 @@ local services = {
 ---@field write_refusal? string why they refuse writes
 ---@field is_lost boolean whether they refuse everything, since NATS has lost their bucket
 ---@field is_needed boolean whether a node has sent them a request
+---@field has_served boolean whether they have worked on anybody's request, other than a probe
 
 ---@class live.Call a request that has been parsed
 ---@field service string
@@ -59,6 +60,7 @@ local services = {
 ---@field queue live.Requests
 ---@field drops live.Drops
 ---@field is_needed boolean
+---@field has_served boolean
 ---@field checks integer how many of the tasks check the server's mark
 ---@field has_begun? boolean whether the first check of the server has ended
 ---@field reported? string the last line to the host
@@ -129,6 +131,7 @@ end
 ---@return table? error
 function Services:answer(call)
   local operation = call.operation
+  self.has_served = self.has_served or not call.body.is_probe
   if not operation then
     return self:next_timestamp(call)
   end
@@ -228,7 +231,8 @@ end
 -- line follows a round trip, so the server has our subscriptions, and the host starts its program.
 function Services:report()
   local line = json.encode({ write_refusal = self.syncs.err and self.syncs.err.text,
-    is_lost = self.history:is_lost(), is_needed = self.is_needed }, true)
+    is_lost = self.history:is_lost(), is_needed = self.is_needed, has_served = self.has_served },
+    true)
   if self.has_begun and line ~= self.reported then
     self.reported = line
     io.stdout:write(line, "\n"):flush()
@@ -240,7 +244,7 @@ function Services:tick()
   if self.syncs:is_due() then
     self:check_syncs()
   end
-  if self.bucket:has_reconnected() or self.history:is_lost() then
+  if self.bucket:has_reconnected() or self.history:is_behind() or self.history:is_lost() then
     local _ = self.bucket:check() or self.history:refresh() -- the next request reports a failure
   end
   self:report()
@@ -290,7 +294,8 @@ local function open(bucket, allows_unsynced)
   bucket.stream.values.channel = channels.values
   return setmetatable({ cluster = cluster, bucket = bucket, history = history.new(bucket),
     syncs = syncs.new(connection, channels.syncs, allows_unsynced), overlap = tasks,
-    queue = requests.new(), drops = drops.new(), is_needed = false, checks = 0 }, Services)
+    queue = requests.new(), drops = drops.new(), is_needed = false, has_served = false,
+    checks = 0 }, Services)
 end
 
 function services.main(opts)

@@ -39,6 +39,26 @@ describe("a host of live", function()
     assert.same({ "init" }, input)
   end)
 
+  it("invariant 10: names the origin in its claim file once the services are used", function()
+    local function stored_origin()
+      host.folder:write_claim("d1", "today", host:origin())
+      return world:require("live.folders").of({ path = "store" }, "n0").origin or false
+    end
+    for _, case in ipairs({ {}, { uses = true, is_test = true }, { uses = true, origin = "today" },
+      { has_served = true, origin = "today" } }) do
+      host.folder:unlock()
+      host.folder:give_up()
+      host.folder = world:require("live.folders").of({ path = "store" }, "n0")
+      host.folder:lock()
+      host.history:follow()
+      host.program.uses_services, host.opts.allow_faults = case.uses, case.is_test
+      host.services_state = { has_served = case.has_served }
+      assert.equal(case.origin or false, stored_origin())
+      host.program.uses_services, host.services_state = false, nil
+      assert.equal(case.origin or false, stored_origin())
+    end
+  end)
+
   it("waits for a script that loads its data, but not for another silent program", function()
     local program = host.program
     program:start()

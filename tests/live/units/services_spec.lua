@@ -21,7 +21,8 @@ describe("the services of live", function()
     bucket.get = function(self, name) return self.stream.values:get(name) end
     bucket.check = function() end
     world.modules["live.history"] = { new = function()
-      return { refresh = function() end, is_lost = function() return false end }
+      local function no() return false end
+      return { refresh = function() end, is_lost = no, is_behind = no }
     end }
     world.modules["live.values"] = nil
     bucket.stream.values = world:require("live.values").of(connection, "demo")
@@ -39,7 +40,6 @@ describe("the services of live", function()
     function connection.wait(_, seconds) return seconds == 0 or coroutine.yield() end
     function connection.reconnects() return reconnects end
     function connection.had_no_receiver() return false end
-    function connection.unsubscribe() end
     local resume = coroutine.wrap(function() world:require("live.services").main({}) end)
     function turn()
       resume(true)
