@@ -139,13 +139,14 @@ end
 ---@return boolean? is_same false if the server has lost the bucket that we knew
 ---@return string? why
 ---@return boolean? may_retry whether a later try may succeed
+---@return boolean? is_denied true if only a new permission would help
 function Bucket:find(tries)
   local reconnects = self.connection:reconnects()
   local ok, reason, may_retry, is_denied = self:reach()
   if may_retry and not is_denied and tries > 1 and machine.wait(PAUSE) then
     return self:find(tries - 1)
   elseif not ok then
-    return nil, reason, may_retry
+    return nil, reason, may_retry, is_denied
   end
   local text, why = self:read_format()
   if not text then
@@ -185,7 +186,11 @@ end
 ---@return string? why
 function buckets.open(cluster)
   local bucket = buckets.new(cluster)
-  local ok, why = bucket:find(FIRST_TRIES)
+  local ok, why, _, is_denied = bucket:find(FIRST_TRIES)
+  if is_denied then
+    return nil, ("this login may not use the bucket. Use that of the nodes, from node.env (%s)")
+      :format(why)
+  end
   return ok and bucket or nil, why
 end
 

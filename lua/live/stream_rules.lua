@@ -79,7 +79,9 @@ function rules.absent_servers(info)
   for _, replica in ipairs(info.cluster and info.cluster.replicas or {}) do
     local was_never_heard = replica.active == 0 and not replica.current
     if replica.offline or was_never_heard or replica.active > SILENT_NS then
-      table.insert(names, replica.name)
+      -- A leader that has not met the server since its start has a sentence in place of the name.
+      local peer_id = replica.name:match("%(peerID: (%w+)%)$")
+      table.insert(names, peer_id and "with the peer id " .. peer_id or replica.name)
     end
   end
   table.sort(names)

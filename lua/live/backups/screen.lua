@@ -52,7 +52,7 @@ function screen.contents(command, path, manifest)
       format.count(node.files, "file"), screen.program(node)) or "missing", LABEL)
   end
   page:row("services", manifest.services and format.count(manifest.services.count, "value")
-    or "missing", LABEL)
+    or manifest.gaps[1] and "missing" or "not used", LABEL)
   page:rule()
   return page
 end
