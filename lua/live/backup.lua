@@ -58,7 +58,11 @@ local function write(opts)
   local ids = find_ids(hosts)
   local bucket, why = hosts:open_bucket()
   local revision = refuse_during_restore(bucket)
-  local manifest = require("live.backups.copy")(hosts, ids, writer, bucket, why)
+  local manifest, reason = failure.catch(function()
+    return (require("live.backups.copy")(hosts, ids, writer, bucket, why))
+  end)
+  failure.need(manifest, ("%s\nNo backup was written. Repeat the command, which leaves out a node "
+    .. "that stays down."):format(reason))
   failure.need(refuse_during_restore(bucket) == revision or not manifest.services,
     "a restore has run during the backup")
   writer:finish(manifest)

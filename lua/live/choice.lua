@@ -21,6 +21,7 @@ local peers = require "live.peers"
 ---@field root live.Root
 ---@field keeps_data boolean whether the program's command names a folder, or this machine has data
 ---@field has_keepers boolean whether the bucket says that one of `ids` has data; see live.keepers
+---@field is_for_tests? boolean whether tests may erase the node, so that it may also start empty
 ---@field ids string[] the ids to choose from
 ---@field all_ids string[] the ids of all nodes
 ---@field records table<string, live.Record> for each of `ids`, whether it has had data
@@ -108,10 +109,10 @@ function Choice:acquire(folder, decision)
 end
 
 -- Makes a host wait if too few nodes have their data for it to be a replacement.
----@param ids string the ids that the host could take, separated by spaces
----@param path string where it has looked for their data
+---@param path string where it has looked for its data
+---@param id? string its id, if that is known. A vacant id may belong to a machine that is only down
 ---@return live.Refusal?
-function Choice:missing_cluster(ids, path)
+function Choice:missing_cluster(path, id)
   local can_replace, why = keepers.can_replace(self.claim, self.all_ids)
   if can_replace then
     return nil
@@ -119,10 +120,12 @@ function Choice:missing_cluster(ids, path)
     return { text = "JetStream: " .. why, may_retry = true, lacks_data = true }
   end
   local name = self.claim.cluster.name
+  local last_resort = id and ", or run " .. history.command(name, id) or ""
   return { may_retry = true, lacks_data = true, text = ("its data: the cluster %s has run before, "
-    .. "but %s has none of it, and too few nodes run with theirs to replace this one. Check the "
-    .. "volume, the working directory, --cluster and --id. If the data is lost, restore a backup, "
-    .. "or run %s"):format(name, path, history.command(name, ids)) }
+    .. "but %s has none of it. Check the volume, the working directory, --cluster and --id. If "
+    .. "this disk is lost, start the other nodes first; this one can then replace itself, with "
+    .. "--id. Only if most disks are lost, see hearsay help clusters#lost-data%s")
+    :format(name, path, last_resort) }
 end
 
 -- Refuses an id that has had data if this machine has none, unless the node can fetch the data from
@@ -131,12 +134,12 @@ end
 ---@return live.Refusal?
 function Choice:missing_data(folder)
   local id, holder = folder.id, self.holders[folder.id]
-  if not self.records[id].has_had_data or folder:may_have_data() then
+  if self.is_for_tests or not self.records[id].has_had_data or folder:may_have_data() then
     return nil
   elseif self.claim:probe(holder.name) == "here" then
     return refusal_for(id, "taken", holder.machine)
   end
-  return self:missing_cluster(id, folders.absolute(folder.data_path))
+  return self:missing_cluster(folders.absolute(folder.data_path), id)
 end
 
 -- Locks the folder of an id, and claims the id if the rules allow that.
@@ -213,7 +216,8 @@ function Choice:free_order()
   return unheld
 end
 
--- Explains why there is no free id.
+-- Explains why there is no free id. While an id is vacant the host waits, since a restore or
+-- `start-empty` may release that id.
 ---@param vacant string[] the ids that an operator could take over with --id
 ---@param formed_size integer
 ---@return live.Refusal
@@ -228,10 +232,11 @@ function Choice:no_free_id(vacant, formed_size)
         formed_size) }
   end
   local ids = table.concat(vacant, " ")
-  return self:missing_cluster(ids, folders.absolute(self.root.path))
-    or { text = ("the cluster %s has run before, and there is no folder of it in %s. Start in the "
-      .. "directory that has it, or give another service its own --cluster. To replace a machine "
-      .. "and its data, give --id with one of: %s"):format(name, self.root.path, ids) }
+  return self:missing_cluster(folders.absolute(self.root.path))
+    or { may_retry = true, text = ("an id: the cluster %s has run before, and there is no folder "
+      .. "of it in %s. Start in the directory that has it, or give another service its own "
+      .. "--cluster. To replace a machine and its data, give --id with one of: %s")
+      :format(name, self.root.path, ids) }
 end
 
 -- Takes an id that has no running holder, and no data on another machine.
@@ -286,17 +291,18 @@ end
 ---@param ids string[] the ids of all nodes
 ---@param root live.Root
 ---@param wanted string? the id that --id names
+---@param is_for_tests? boolean whether the host has --allow-faults
 ---@return live.Folder? folder the locked folder of the claimed id
 ---@return string? why
 ---@return boolean? may_retry
-function choice.take(claim, ids, root, wanted)
+function choice.take(claim, ids, root, wanted, is_for_tests)
   local ok, why, may_retry = claim:listen()
   if not ok then
     return nil, why, may_retry
   end
   local self = setmetatable({ claim = claim, root = root, ids = wanted and { wanted } or ids,
     all_ids = ids, keeps_data = root.keeps_data, has_keepers = false, folders = {}, holders = {},
-    records = {} }, Choice)
+    records = {}, is_for_tests = is_for_tests }, Choice)
   for _, id in ipairs(self.ids) do
     self.holders[id], why = claim:checked_holder(id)
     if not why then

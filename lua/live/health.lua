@@ -15,7 +15,6 @@ local CLIENT_TIMEOUT = 5 -- seconds that `ask` and Maelstrom's clients wait for 
 
 -- What to do about a node that is not ready, unless the node gives a reason of its own.
 local REMEDIES = {
-  unreachable = "check that its host runs, and can reach NATS",
   down = "its log says why the program has ended",
   starting = "if this lasts, read its log",
   waiting = "start the nodes that its log names",
@@ -30,6 +29,7 @@ local health = {}
 ---@class live.Facts
 ---@field cluster string the cluster's name
 ---@field nodes table[] see live.report. A node that has not answered has the state "unreachable"
+---@field waiting? live.Announcement[] the hosts that wait for an id
 ---@field store_problem? string why the cluster's bucket does not work; see live.stream
 ---@field probe_problems? string[] see live.probes
 
@@ -185,6 +185,29 @@ local function services_problems(nodes)
   end)
 end
 
+-- Returns the problems of the nodes that have not answered. The hosts that wait for an id come
+-- first, since they are the likely cause. They are no problem while every id has a host.
+---@param facts live.Facts
+---@return string[]
+local function absence_problems(facts)
+  local absent = lists.filter(facts.nodes, function(node) return node.state == "unreachable" end)
+  if facts.nodes[1] and not absent[1] then
+    return {}
+  end
+  local problems = lists.map(facts.waiting or {}, function(host)
+    return ("a host on %s waits for %s"):format(host.machine, host.why)
+  end)
+  table.sort(problems)
+  local remedy = #problems < #absent and ": check that its host runs, and can reach NATS" or ""
+  for _, node in ipairs(absent) do
+    table.insert(problems, node.node_id .. " is unreachable" .. remedy)
+  end
+  if not facts.nodes[1] then
+    table.insert(problems, ("no node of the cluster %s answers"):format(facts.cluster))
+  end
+  return problems
+end
+
 --- Lists everything that makes the cluster unhealthy.
 ---@param facts live.Facts
 ---@return live.ClusterStatus
@@ -193,8 +216,11 @@ function health.judge(facts)
   for _, node in ipairs(nodes) do
     by_id[node.node_id] = node
   end
+  lists.append(problems, absence_problems(facts))
   for _, node in ipairs(nodes) do
-    lists.append(problems, problems_of(node, by_id))
+    if node.state ~= "unreachable" then
+      lists.append(problems, problems_of(node, by_id))
+    end
   end
   local mix, running = differences(nodes, "release")
   local split, upgrade = split_by_subjects(nodes), nil
@@ -214,9 +240,6 @@ function health.judge(facts)
   lists.append(problems, services_problems(nodes))
   lists.append(problems, { facts.store_problem })
   lists.append(problems, facts.probe_problems or {})
-  if not nodes[1] then
-    table.insert(problems, ("no node of the cluster %s answers"):format(facts.cluster))
-  end
   return { cluster = facts.cluster, is_healthy = not problems[1], problems = problems,
     upgrade = upgrade, deployment = differences(nodes, "script"), nodes = nodes }
 end

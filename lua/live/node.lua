@@ -1,6 +1,7 @@
 --- `./live node`: runs a program as a node of a cluster on several machines.
 -- @module live.node
 
+local announcements = require "live.announcements"
 local choice = require "live.choice"
 local clusters = require "live.cluster"
 local folders = require "live.folders"
@@ -10,7 +11,6 @@ local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local logs = require "live.log"
 local program = require "cli.program"
-local protocol = require "live.backups.protocol"
 local claims = require "live.claim"
 local regions = require "live.regions"
 local setups = require "live.setup"
@@ -87,8 +87,11 @@ function node.main(opts)
     say(root.note)
   end
   folder, why = waiting.retry(bucket.connection, say, function()
-    claim.cluster.connection:send(claim.cluster:private_subject(protocol.WAITING), claim.process)
-    return choice.take(claim, ids, root, opts.id)
+    local taken, refusal, may_retry = choice.take(claim, ids, root, opts.id, opts.allow_faults)
+    if refusal and may_retry then
+      announcements.send(claim, opts, refusal)
+    end
+    return taken, refusal, may_retry
   end)
   if not folder then
     return not why and 0 or nil, why

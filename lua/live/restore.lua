@@ -71,12 +71,18 @@ function restore.main(opts)
   local check_fit = require "live.backups.fit"
   local archive <close> = require("sim.data.archive").open(opts.operand)
   archive:check_all()
-  local hosts <close> = require("live.backups.hosts").join(opts)
+  local join = require("live.backups.hosts").join
+  if not opts.yes then -- NATS closes this connection if the question stays open for long
+    local hosts <close> = join(opts)
+    check_fit(hosts, archive)
+    if not confirm(opts, archive.manifest) then
+      return nil, "nothing has changed. Type yes, or give --yes, to restore", DECLINED
+    end
+  end
+  local hosts <close> = join(opts)
   local fit = check_fit(hosts, archive)
-  if not confirm(opts, archive.manifest) then
-    return nil, "nothing has changed. Type yes, or give --yes, to restore", DECLINED
-  elseif not opts.yes then -- the question may have been open for long
-    fit = check_fit(hosts, archive)
+  if opts.yes then
+    confirm(opts, archive.manifest)
   end
   local replacement = require("live.backups.replacement").new(hosts, archive, fit.is_held)
   local is_done, why = failure.catch(function()

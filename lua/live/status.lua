@@ -1,6 +1,7 @@
 --- `./live status`: lists the nodes of a cluster, and says whether it is healthy.
 -- @module live.status
 
+local announcements = require "live.announcements"
 local clusters = require "live.cluster"
 local health = require "live.health"
 local json = require "hearsay.json"
@@ -51,26 +52,30 @@ end
 ---@param seconds number
 ---@return table<string, table> answers each host's answer, by node id
 ---@return integer count the number of nodes in the cluster; 0 if no host has answered
+---@return live.Announcement[] waiting the hosts that have said meanwhile that they wait for an id
 local function ask_all(cluster, seconds)
   local connection, inbox = cluster.connection, "_INBOX." .. token()
   local answers, answered, asked, count = {}, 0, 0, 0
   local deadline = machine.now() + seconds
   connection:subscribe(inbox)
+  local listener <close> = announcements.listen(cluster)
   repeat
     while asked < math.max(count, FIRST_ASKED) do
       connection:send(cluster:subject("n" .. asked), REQUEST, inbox)
       asked = asked + 1
     end
     local goes_on = connection:wait(1)
-    for text in connection.next, connection do
+    for text, _, subject in connection.next, connection do
       local answer = read_answer(text)
       if answer and not answers[answer.node_id] then
         answers[answer.node_id], answered = answer, answered + 1
         count = math.max(count, #answer.node_ids)
+      elseif listener then
+        listener:take(subject, text)
       end
     end
   until not goes_on or count > 0 and answered >= count or machine.now() > deadline
-  return answers, count
+  return answers, count, listener and listener.hosts or {}
 end
 
 -- Replaces the answers from which a host has withheld texts, if our NATS user may use the private
@@ -105,8 +110,9 @@ end
 ---@param cluster table
 ---@param seconds number
 ---@return table[] nodes see live.report
+---@return live.Announcement[] waiting
 local function ask_nodes(cluster, seconds)
-  local answers, count = ask_all(cluster, seconds)
+  local answers, count, waiting = ask_all(cluster, seconds)
   ask_for_details(cluster, answers, seconds)
   local nodes = json.array()
   for i = 1, count do
@@ -118,7 +124,7 @@ local function ask_nodes(cluster, seconds)
     end
     nodes[i] = node
   end
-  return nodes
+  return nodes, waiting
 end
 
 -- Collects the facts about a cluster, and has them judged.
@@ -126,7 +132,8 @@ end
 ---@param seconds number
 ---@return live.ClusterStatus
 local function collect(cluster, seconds)
-  local facts = { cluster = cluster.name, nodes = ask_nodes(cluster, seconds),
+  local nodes, waiting = ask_nodes(cluster, seconds)
+  local facts = { cluster = cluster.name, nodes = nodes, waiting = waiting,
     store_problem = streams.of(cluster):problem() }
   local found = health.judge(facts)
   if found.is_healthy then -- probes take time, and any other problem explains lost requests better

@@ -34,7 +34,7 @@ describe("a backup", function()
   setup(function()
     servers = lab.serve_configured("nats")
     cluster = shop.start("one", { on = servers.node,
-      program = shop.PROGRAM .. " db=pg://ann:secret@db" })
+      program = shop.PROGRAM .. " db=pg://ann:secret@db password=secret" })
     cluster:insist("n0", { type = "add", n = 1 })
     cluster:insist("lin-kv", { type = "write", key = LONG_KEY, value = { "long" } })
     expect(0, "It has every write", cluster:live("backup", "one.backup"))
@@ -47,7 +47,7 @@ describe("a backup", function()
       assert.equal(sh:read(name), sh:read("hearsay-backup/nodes/n2/script/" .. name))
     end
     local manifest = json.decode(sh:read("hearsay-backup/manifest.json"))
-    assert.same({ "shop.lua", "db=pg://db" }, manifest.nodes.n2.words)
+    assert.same({ "shop.lua", "db=pg://db", "password=***" }, manifest.nodes.n2.words)
     for _, password in ipairs({ "secret", servers.node.url:match(":(%w+)@") }) do
       assert.is_nil(sh:read("one.backup"):find(password, 1, true))
     end
@@ -66,7 +66,8 @@ describe("a backup", function()
   end)
 
   it("is closed to the clients' login", function()
-    for _, command in ipairs({ "backup client.backup", "restore --yes one.backup" }) do
+    for _, command in ipairs({ "backup client.backup", "restore --yes one.backup",
+      "start-empty n1" }) do
       expect(255, "this login may not", run(("NATS_URL=%s %s/live %s --cluster one")
         :format(servers.client.url, sh.root, command)))
     end
@@ -139,10 +140,27 @@ describe("a backup", function()
       :format(sh.root, down.machine)).out)
   end)
 
+  it("is restored with an empty machine beside two nodes that have their data", function()
+    local lost = cluster.hosts.n1
+    machines.stop({ lost }, "KILL")
+    run("rm -r one/" .. lost.machine)
+    local program = cluster.cluster.program
+    cluster.cluster.program = shop.PROGRAM
+    local wrong = cluster:boot(lost.machine):said("waits for an id")
+    expect(255, "the host that waits on", cluster:live("restore", "--yes one.backup"))
+    machines.stop({ wrong }, "KILL")
+    assert.not_matches("restore", wrong:log())
+    cluster.cluster.program = program
+    cluster:boot(lost.machine):said("waits for an id")
+    expect(0, "has the data of the backup", cluster:live("restore", "--yes one.backup"))
+    cluster:expect({ 1 }, { 2, 3 })
+  end)
+
   it("is restored after NATS has lost the bucket, also into the folders of --data", function()
     cluster:stop("KILL")
     cluster.cluster.server = lab.serve("second", "-js -sd " .. sh:path("second/js"))
-    cluster.cluster.program = shop.PROGRAM:gsub(" ", " --data own ") .. " db=pg://ann:secret@db"
+    cluster.cluster.program = shop.PROGRAM:gsub(" ", " --data own ")
+      .. " db=pg://ann:rotated@db password=rotated"
     for i = 1, 3 do
       run(("cd one/m%d && mkdir own && mv store/live/one/n?/n? own"):format(i))
     end
@@ -153,6 +171,18 @@ describe("a backup", function()
     expect(0, "has the data of the backup", cluster:live("restore", "--yes one.backup"))
     cluster:expect({ 1 }, { 2, 3 })
     cluster:stop("KILL")
+  end)
+
+  it("is restored after a long question", function()
+    local single = machines.cluster("pings", { nodes = 1, program = shop.PROGRAM,
+      server = "-c " .. sh:write("pings.conf",
+        ('ping_interval: "500ms"\njetstream { store_dir: %q }'):format(sh:path("pings/js"))) })
+    local host = single:boot("a", "--restart"):said(" runs")
+    single:insist("n0", { type = "add", n = 1 })
+    expect(0, "It has every write", single:live("backup", sh:path("pings.backup")))
+    expect(0, "has the data of the backup", run(("(sleep 5; echo yes) | NATS_URL=%s %s/live "
+      .. "restore pings.backup"):format(single.server.url, sh.root)))
+    machines.stop({ host }, "INT")
   end)
 
   it("says that it lacks a file that another program changes, or data in memory", function()

@@ -15,8 +15,8 @@ local values = require "live.backups.values"
 
 -- A backup that was made during a deployment has several scripts, and each of them fits.
 ---@param archive sim.data.Archive
----@param id string
----@param described live.backups.Description
+---@param id string or what stands for a host without one
+---@param described {script: string?, words: string[]}
 local function check_script(archive, id, described)
   local manifest = archive.manifest
   local saved_ids = lists.filter(manifest.ids, function(other) return manifest.nodes[other] end)
@@ -35,6 +35,27 @@ local function check_script(archive, id, described)
       escape.path(archive.path), archives.TOP .. archives.folder(saved_id, "script")))
 end
 
+-- Any host that waits may get an id, and the folder that had that id is then out of date. So we
+-- check all of them before the restore releases one.
+---@param hosts live.backups.Hosts
+---@param archive sim.data.Archive
+---@param absent string[]
+local function check_waiting(hosts, archive, absent)
+  local waiting, size = hosts:find_waiting(), #archive.manifest.ids
+  failure.need(#waiting >= #absent,
+    ("a restore needs the hosts of all nodes, and the cluster %s lacks %s. Start them as usual, "
+      .. "with --nodes %d and --restart. An empty machine will do"):format(hosts.cluster.name,
+      format.join(absent, " and "), size))
+  for _, host in ipairs(waiting) do
+    local name = "the host that waits on " .. host.machine
+    failure.need(host.nodes == size, ("the backup has %s, and %s has --nodes %d"):format(
+      format.count(size, "node"), name, host.nodes))
+    if host.program then
+      check_script(archive, name, host.program)
+    end
+  end
+end
+
 --- Asks all hosts. Raises a failure that says what to do if the backup does not fit.
 ---@param hosts live.backups.Hosts
 ---@param archive sim.data.Archive
@@ -50,14 +71,13 @@ return function(hosts, archive)
       check_script(archive, id, described)
       fit.is_held = fit.is_held or described.is_held
     else
-      failure.need(is_absent, why .. ", and a restore needs the hosts of all nodes")
+      failure.need(is_absent, "a restore needs the hosts of all nodes, but " .. why)
       table.insert(fit.absent, id)
     end
   end
-  failure.need(not fit.absent[1] or hosts:count_waiting() >= #fit.absent,
-    ("a restore needs the hosts of all nodes, and the cluster %s lacks %s. Start them as usual, "
-      .. "with --nodes %d and --restart. An empty machine will do"):format(hosts.cluster.name,
-      format.join(fit.absent, " and "), #ids))
+  if fit.absent[1] then
+    check_waiting(hosts, archive, fit.absent)
+  end
   if archive.manifest.services then
     values.check_fit(hosts, archive.manifest.services)
   end

@@ -8,10 +8,7 @@ local json = require "hearsay.json"
 
 local START = "transfer 1\n"
 
-local protocol = {
-  --- In place of an id: the subject on which hosts say that they wait for one.
-  WAITING = "waiting",
-}
+local protocol = {}
 
 ---@param head table
 ---@param bytes? string

@@ -38,6 +38,22 @@ describe("the health of a live cluster", function()
     assert.same({ false, true }, { is_healthy(130), is_healthy(132) })
   end)
 
+  it("blames the hosts that wait for an id, but only while a node is missing", function()
+    local function problems(node)
+      return world:require("live.health").judge({ cluster = "demo", nodes = { node },
+        waiting = { { machine = "vm", why = "its data" } } }).problems
+    end
+    assert.same({ "a host on vm waits for its data", "n0 is unreachable" },
+      problems({ node_id = "n0", state = "unreachable" }))
+    assert.same({}, problems({ node_id = "n0", state = "ready", is_ready = true }))
+  end)
+
+  it("names a NATS server by its peer id if the leader knows no name", function()
+    assert.same({ "s1", "with the peer id oOm1" }, world:require("live.stream_rules")
+      .absent_servers({ cluster = { replicas = { { name = "s1", offline = true },
+        { name = "Server name unknown at this time (peerID: oOm1)", offline = true } } } }))
+  end)
+
   it("takes a peer for a stranger only if it runs another script", function()
     local n0 = { script = "a", strangers = { "n1" } }
     assert.is_true(judge({ n0 = n0, n1 = { script = "a" } }).is_healthy)

@@ -74,6 +74,20 @@ describe("a live cluster that has had data", function()
       assert.equal("waits", choose("n1"))
     end)
 
+    it("advises to give up no id that may belong to a machine which is only down", function()
+      local function advice(wanted)
+        return (select(2, world:require("live.choice").take(world:claim(), IDS,
+          { path = "store", keeps_data = false }, wanted)))
+      end
+      assert.matches("start the other nodes first.*start%-empty n1$", advice("n1"))
+      assert.not_matches("start%-empty", advice())
+    end)
+
+    it("lets a node start empty if tests may erase it anyway", function()
+      assert.equal("n0", world:require("live.choice").take(world:claim(), IDS,
+        { path = "store", keeps_data = false }, "n0", true).id)
+    end)
+
     it("releases no id if one of them runs", function()
       run("n2")
       assert.matches("^n2 runs", select(2, history.release_ids(world:claim().bucket, IDS)))

@@ -33,6 +33,8 @@ function Connection:subscribe(subject)
   return true
 end
 
+function Connection.unsubscribe() end
+
 function Connection:send(subject, text)
   if self.world.failures.send then
     return nil, self.world.failures.send
