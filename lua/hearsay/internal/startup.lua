@@ -40,16 +40,16 @@ local running = coroutine.running
 ---@field unfinished_inits table<thread, integer?> the coroutines of those that have begun, and not
 ---   returned, each with its function's place in `on_init`
 ---@field has_id boolean whether the node has taken its `init`
+---@field loading? hearsay.internal.loading once one of those functions has sent a request
 ---@field has_ended? boolean whether all those functions have returned, and init is answered
 local startup = { at_init = {}, loads = {}, on_init = {}, unfinished_inits = {}, has_id = false }
 
 local has_failed, first_error = false, nil -- recording them needs no memory, which may be the cause
 local start_ended = node.condition()
-local waiting_requests, waiting_peers = 0, 0 -- the first count includes the second
+local waiting_requests = 0
 local is_reported = false -- whether the node's health says that the start has not ended
 local is_answered = false -- whether the node has answered init
 local is_overdue = false -- whether the start has taken longer than a request waits
-local loading ---@type hearsay.internal.loading? once a function has asked a service
 local has_warned = false
 
 -- The start of an error, as a text that a message can carry.
@@ -104,8 +104,8 @@ local guard = setmetatable({}, { __close = function(_, err)
   if not has_failed and (err ~= nil or startup.unfinished_inits[running()]) then
     has_failed, first_error = true, err
   end
-  if loading then
-    loading.release(running())
+  if startup.loading then
+    startup.loading.release(running())
   end
   if not is_starting() then
     end_start()
@@ -229,60 +229,6 @@ function startup.is_serving()
   return not has_failed and waiting_requests == 0 and not is_starting()
 end
 
---- Call this before each request that the node sends during its start.
----@param dest any
----@param timeout any as given to node.rpc
----@return boolean # whether a function of on_init asks a service. If so, report its answer
-function startup.note_request(dest, timeout)
-  local task = running()
-  if not startup.unfinished_inits[task] or type(dest) ~= "string" then
-    return false
-  elseif cluster.place_of(dest) then
-    if loading then
-      loading.release(task)
-    end
-    return false
-  end
-  loading = require "hearsay.internal.loading"
-  loading.note_request(task, tonumber(timeout) or 1)
-  return true
-end
-
---- Notes that a service has answered the running function of on_init.
-function startup.note_answer()
-  assert(loading).note_answer(running())
-end
-
---- Whether a peer's message must go through `admit`.
----@return boolean
-function startup.holds_peers()
-  return loading ~= nil and (waiting_peers > 0 or loading.seconds_left() > 0)
-end
-
--- Waits until a peer's message may run. Returns false if that takes too long.
----@return boolean
-local function wait_for_load()
-  assert(loading)
-  waiting_peers = waiting_peers + 1
-  if loading.seconds_left() == 0 then
-    node.sleep(0) -- queues it behind the messages that have just been woken
-  end
-  local has_loaded = loading.wait(MAX_WAIT)
-  waiting_peers = waiting_peers - 1
-  return has_loaded
-end
-
--- The same for a client's request.
----@return boolean
-local function wait_for_start()
-  if is_starting() then
-    start_ended:wait(MAX_WAIT)
-  else
-    node.sleep(0)
-  end
-  return not is_starting()
-end
-
 --- Makes a message wait for the start, and until earlier messages have begun.
 ---@param is_from_peer boolean
 ---@return table? err the error for the reply, if the message must not be handled
@@ -294,7 +240,16 @@ function startup.admit(is_from_peer)
     return codes.make("temporarily_unavailable", "too many requests wait for the node's start")
   end
   waiting_requests = waiting_requests + 1
-  local may_run = (is_from_peer and wait_for_load or wait_for_start)()
+  local may_run
+  if is_from_peer then
+    may_run = startup.loading.admit_peer(MAX_WAIT)
+  elseif is_starting() then
+    start_ended:wait(MAX_WAIT)
+    may_run = not is_starting()
+  else
+    node.sleep(0) -- queues it behind the requests that have just been woken
+    may_run = true
+  end
   waiting_requests = waiting_requests - 1
   local why = startup.failure() or not may_run and why_overdue()
   if not why then
