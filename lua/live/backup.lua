@@ -34,7 +34,8 @@ local function find_ids(hosts)
       failure.need(silent < MAX_SILENT, reason)
     end
   end
-  return failure.raise(reason or ("no node of the cluster %s runs"):format(hosts.cluster.name))
+  local why = reason or ("no node of the cluster %s runs"):format(hosts.cluster.name)
+  return failure.raise(why) --[[@as any]]
 end
 
 -- The data is neither the old nor the new while a restore replaces it.

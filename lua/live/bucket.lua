@@ -308,7 +308,7 @@ function Bucket:put(name, text, revision, old)
   local done, why, is_full, may_be_erased = self.stream.values:put(name, text, revision,
     self.needs_ids)
   if is_full then
-    self:report_full(why)
+    self:report_full(why --[[@as string]])
   elseif done and done <= highest then -- it was deleted and created again, without a reconnect
     self:recheck_later()
     return nil, ("the bucket %s has been replaced"):format(self.name)

@@ -60,6 +60,7 @@ function Overlap:open_channel()
 end
 
 ---@param task thread
+---@param ... any
 function Overlap:resume(task, ...)
   local ok, err = coroutine.resume(task, ...)
   if not ok then

@@ -176,7 +176,7 @@ function Stream:outage(info)
 end
 
 --- Tests whether the bucket accepts writes, by writing the key `ready`, which nothing reads.
----@return integer? revision
+---@return integer|false|nil revision
 ---@return string? why
 ---@return boolean? is_full true if the store is full; false if we have no permission to write
 function Stream:probe()

@@ -91,7 +91,8 @@ local function add_setup(found, calls)
   for place, call in ipairs(calls) do
     if effects.may_change(call, found) then
       found:add(table.remove(calls, place))
-      return add_setup(found, calls)
+      add_setup(found, calls)
+      return
     end
   end
 end

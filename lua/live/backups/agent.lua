@@ -89,10 +89,9 @@ local function missing_start(folder)
   return folder.is_subfolder and folder.id .. "/" or ""
 end
 
---- The steps that a command can request. Each returns the head and the bytes of its answer, or
---- raises a failure.
----@type table<string, fun(self: live.backups.Agent, session: live.backups.Session, request: table,
----   bytes: string): table?, string?>
+--- The steps that a command can request. Each gets the agent, the session, and the head and the
+--- bytes of the request. It returns the head and the bytes of its answer, or raises a failure.
+---@type table<string, function>
 local STEPS = {}
 
 -- `script` is the one that the next start will run.

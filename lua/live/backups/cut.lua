@@ -137,7 +137,7 @@ local function settle(self)
     last = marks
   end
   self:close()
-  return failure.raise(why or "another process keeps changing its files")
+  return failure.raise(why or "another process keeps changing its files") --[[@as any]]
 end
 
 --- Takes a cut. Raises a failure if a file cannot be read.

@@ -26,7 +26,7 @@ local function check_script(archive, id, described)
     return
   end
   local saved_id = manifest.nodes[id] and id or saved_ids[1]
-  local saved = manifest.nodes[saved_id]
+  local saved = assert(manifest.nodes[saved_id])
   local text = ("%s runs %s, but the backup is of %s. Start all nodes with that program and those "
     .. "parameters, restore, and then deploy any newer one"):format(id, screen.program(described),
     screen.program(saved))

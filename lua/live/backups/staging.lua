@@ -90,7 +90,7 @@ function Staging:write(name, bytes, is_last)
     make_folder(path:match("^(.*)/"))
     self.draft = { file = failure.need(live.create_file(path .. "+new")), unsynced_bytes = 0 }
   end
-  local draft = self.draft --[[@as -nil]]
+  local draft = assert(self.draft)
   local ok, why = draft.file:write(bytes)
   draft.unsynced_bytes = draft.unsynced_bytes + #bytes
   if ok and (is_last or draft.unsynced_bytes >= SYNC_BYTES) then

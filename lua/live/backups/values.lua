@@ -78,9 +78,9 @@ local function fetch(scan)
     if tonumber(number) ~= scan.count + 1 then
       return false, "a message of JetStream was lost"
     end
-    scan.count, scan.revision = scan.count + 1, tonumber(revision)
+    scan.count, scan.revision = scan.count + 1, tonumber(revision) --[[@as integer]]
     bytes = bytes + #text + ENVELOPE_BYTES
-    scan.take(subject:match("^[^.]*%.[^.]*%.(.*)$"), text)
+    scan.take(assert(subject):match("^[^.]*%.[^.]*%.(.*)$"), text)
   end
   return false
 end

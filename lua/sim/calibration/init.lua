@@ -304,7 +304,8 @@ end
 -- Learns the traits of the new script of a deployment. The nodes count as having a disk only if the
 -- old script uses one too. A parameter is varied only if both scripts take the same values.
 local function learn_deployment(opts, tick, keep)
-  local old, found = from.old_alone(opts), nil
+  local old = from.old_alone(opts)
+  local found ---@type sim.Traits
   learn(from.new_alone(opts), tick, function(better)
     found = better
     keep(found)

@@ -95,6 +95,7 @@ end
 ---@return string
 function Archive:text(name)
   local member = self.by_name[name] or self:refuse(("it lacks %s"):format(name))
+  ---@cast member sim.data.Member
   return self:pieces(member, member.bytes)() or ""
 end
 

@@ -149,7 +149,8 @@ end
 -- Builds the graph from a script's graph file. The simulator builds it first, which saves the file
 -- for the stored run. Then it is built as each real node would build it. If those results differ
 -- from the simulator's, the simulated nodes get them instead.
----@param file {name: string, script: string, command: string[]?} `command` is that of a process
+---@param file {name: string, script: string, node: string?, command: string[]?} `command` is that
+---   of a process
 ---@param cluster table
 ---@param regions? table<string, string>
 ---@return sim.graph.ScriptFile

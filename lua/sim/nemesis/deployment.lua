@@ -30,7 +30,7 @@ local overlap = require "sim.nemesis.overlap"
 ---@field private releases sim.Releases
 ---@field private step_of table<string, sim.StepName> the latest step of each node
 ---@field private switch sim.Switch
----@field private is_rolling boolean whether the rollout is under way
+---@field package is_rolling boolean whether the rollout is under way
 ---@field private is_over boolean
 ---@field private close fun()? ends the rollout's current window
 ---@field package on_down fun()? called when the nodes of the next step have ended
@@ -152,7 +152,7 @@ function Deployment:take_step(ids, seconds, after)
 end
 
 -- Takes the next step of the rollout, or ends the rollout if all nodes have the same script.
----@private
+---@package
 function Deployment:roll()
   local nodes = self.cluster.nodes
   if not self:can_roll_back() then

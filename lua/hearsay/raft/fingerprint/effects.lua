@@ -68,7 +68,7 @@ function Effects:add_variable(value, use, is_root)
   elseif self.reach:is_whole(value, use) then
     self:add(value)
   else
-    for field in pairs(use) do
+    for field in pairs(use --[[@as table]]) do
       self:add(rawget(value, field))
     end
   end

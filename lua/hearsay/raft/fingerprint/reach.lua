@@ -181,10 +181,11 @@ end
 function Reach:add_use(value, use)
   local module = self.modules[value]
   if self:is_whole(value, use) then
-    return self:add(value)
+    self:add(value)
+    return
   end
   self:add_text(module or "fields")
-  for _, field in ipairs(sorted.keys(use)) do
+  for _, field in ipairs(sorted.keys(use --[[@as table]])) do
     local item = rawget(value, field)
     if not (module and reach.is_library_function(item) or value == node and FROM_INIT[field]) then
       self:add(item)

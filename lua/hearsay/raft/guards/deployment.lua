@@ -277,7 +277,9 @@ function Deployment:describe_wait(last)
   local rules = self.is_waiting and (self.needs or self.current)
   if not rules then
     return nil
-  elseif rules == OLD_CRASH or obeys(self.own.fingerprint, last or rules) then
+  end
+  if rules == OLD_CRASH or obeys(self.own.fingerprint, last or rules) then
+    ---@cast rules raft.Rules
     return "waits for the leader's state, since its log has changes of " .. rules.script
   end
   return ("waits until all running nodes have its script, since the group's `apply` is that of %s")
