@@ -46,8 +46,9 @@ function announcements.listen(cluster)
   if not ok then
     return nil, why
   end
-  return setmetatable({ connection = cluster.connection, subject = subject, hosts = {},
+  local self = setmetatable({ connection = cluster.connection, subject = subject, hosts = {},
     is_heard = {} }, Listener)
+  return self
 end
 
 --- Notes a message if it is an announcement.

@@ -95,15 +95,15 @@ end
 local STEPS = {}
 
 -- `script` is the one that the next start will run.
-function STEPS.describe(self)
-  local host = self.host
+function STEPS.describe(agent)
+  local host = agent.host
   local command = host.program.child.command
   return { ids = host.ids, machine = host.claim.machine, script = script_hash(command),
     words = words_of(command), is_held = host.hold.attempt ~= nil }
 end
 
-function STEPS.cut(self, session)
-  local program, folder = self.host.program, self.host.folder
+function STEPS.cut(agent, session)
+  local program, folder = agent.host.program, agent.host.folder
   local script, sources = program.script, program.sources -- its files may have been edited since
   if not sources then
     script, sources = script_hash(program.child.command)
@@ -132,38 +132,38 @@ function STEPS.read(_, session, request)
   return {}, cut:read(request.number, at, request.bytes)
 end
 
-function STEPS.verify(self, session)
+function STEPS.verify(agent, session)
   local cut = failure.need(session.cut, LOST)
-  return { changed = cut:changed_file(self.host.program:is_script()) }
+  return { changed = cut:changed_file(agent.host.program:is_script()) }
 end
 
-function STEPS.prepare(self, session)
-  for _, other in pairs(self.sessions) do
+function STEPS.prepare(agent, session)
+  for _, other in pairs(agent.sessions) do
     if other.staging then
       free(other)
     end
   end
-  session.staging = stagings.begin(self.host.folder.data_path)
+  session.staging = stagings.begin(agent.host.folder.data_path)
 end
 
-function STEPS.write(self, session, request, bytes)
-  local staging, start = failure.need(session.staging, LOST), missing_start(self.host.folder)
+function STEPS.write(agent, session, request, bytes)
+  local staging, start = failure.need(session.staging, LOST), missing_start(agent.host.folder)
   failure.need(request.name:sub(1, #start) == start,
     ("with --data, the node has no place for the file %s"):format(request.name))
   staging:write(request.name:sub(#start + 1), bytes, request.is_last)
 end
 
-function STEPS.stop(self, session, request)
+function STEPS.stop(agent, session, request)
   failure.need(session.staging, LOST)
-  self.host.hold:begin(request.session)
-  self.host.relay.unanswered = 0
+  agent.host.hold:begin(request.session)
+  agent.host.relay.unanswered = 0
 end
 
-function STEPS.swap(self, session, request)
-  local staging = failure.need(self.host.hold.attempt == request.session and session.staging, LOST)
+function STEPS.swap(agent, session, request)
+  local staging = failure.need(agent.host.hold.attempt == request.session and session.staging, LOST)
   local kept = staging:swap(request.session)
   session.staging = nil
-  self.host.log:say("has the data of the backup" .. (kept and "; its own is in " .. kept or ""))
+  agent.host.log:say("has the data of the backup" .. (kept and "; its own is in " .. kept or ""))
   return { kept = kept }
 end
 
