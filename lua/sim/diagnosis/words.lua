@@ -44,7 +44,11 @@ end
 
 local GENERAL = {
   good = function() return "the checker found nothing wrong" end,
-  unknown = "too little to judge",
+  unknown = function(result)
+    local reason = errors_of(result)[1] or result.reason
+    return type(reason) == "string" and format.cut(format.clean(reason), WIDTH)
+      or "too little to judge"
+  end,
   bad = function(result, wrong)
     local errors = errors_of(result)
     if register_words(result) then
@@ -78,6 +82,31 @@ local GENERAL = {
   end,
 }
 
+-- The words of a workload with a model. The model speaks if it has decided the verdict.
+local function with_model(own)
+  return setmetatable({
+    unknown = function(result)
+      local text = result.model.summary or own.unknown
+      return type(text) == "function" and text(result) or text
+    end,
+    bad = function(result, wrong)
+      if result.model["valid?"] ~= false then
+        return own.bad(result, wrong)
+      end
+      table.insert(wrong, format.cut(format.clean(result.model.summary), 2 * WIDTH))
+    end,
+    explain = function(result, page)
+      local found = result.model
+      if found["valid?"] ~= false then
+        return own.explain(result, page)
+      end
+      page:row("Expected", found.expected, nil, found, found.witness)
+    end,
+  }, { __index = own })
+end
+
 return setmetatable({}, { __index = function(_, name)
-  return setmetatable(workloads.get(name).words or {}, { __index = GENERAL })
+  local workload = workloads.get(name)
+  local own = setmetatable(workload.words or {}, { __index = GENERAL })
+  return workload.model and with_model(own) or own
 end })

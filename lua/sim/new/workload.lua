@@ -24,17 +24,20 @@ local workload = workloads.from_fields {
 %s
 }
 %s
--- Without a checker, a run finds errors, broken invariants and replicas that differ. To judge the
--- replies too, complete this function (%s help extending):
+-- Without a model, a run finds errors, broken invariants and replicas that differ. To judge the
+-- replies too, say what one correct server would answer (%s help testing):
 --
--- function workload.check(history)
---   local errors = {}
---   for _, op in ipairs(history) do
---     -- op.f is the request's type, and op.value has its fields.
---     -- If op.outcome is "ok", op.result is the reply.
---   end
---   return { ["valid?"] = #errors == 0, errors = errors }
--- end
+-- workload.model = {
+--   init = function() return {} end, -- the first state
+--   step = function(state, op)
+--     -- op.f is the request's type, and op.value has its fields. op.result is the reply, and
+--     -- op.error a refusal. After a time-out both are nil, and the request may have succeeded.
+--     -- Change `state`, and return whether the reply or the refusal fits.
+--     return true
+--   end,
+-- }
+--
+-- If replies may be stale, write a function workload.check instead (%s help extending).
 
 return workload
 ]]
@@ -89,5 +92,5 @@ return function(words, command)
   end)
   failure.need(lines[1], path .. " handles no requests; its main part must call node.on")
   return FILE:format(format.clean(path), format.clean(command), table.concat(lines, "\n"),
-    script.fields.topology and TOPOLOGY or "", program.sim)
+    script.fields.topology and TOPOLOGY or "", program.sim, program.sim)
 end

@@ -42,7 +42,10 @@
 --   in the order in which they began. It returns a table with `["valid?"]`: true, false or
 --   "unknown". The first entry of that table's `errors` becomes the headline, and its numeric
 --   fields become measures. `faults:down_at(time_us)` returns the nodes that were down at a time,
---   as keys. Without `check`, a run finds only errors, broken invariants and replicas that differ
+--   as keys. If it answers "unknown", its first error says why. Without `check` or `model`, a run
+--   finds only errors, broken invariants and replicas that differ
+-- @tfield[opt] model model what one correct server would answer. The history must be linearizable
+--   with respect to it, and must also pass `check`
 -- @tfield[opt] fun(opts:table,history:{op,...},random:random):function final a generator for the
 --   end of the run, after all faults. Each worker performs one operation after another, until it
 --   gets nil. After the name and the value, it may return the seconds to wait before the operation
@@ -134,6 +137,16 @@
 -- @tfield[opt] boolean may_block whether it may wait for another client, as a `take` from an empty
 --   queue does. A node then counts as recovered if it answers any other kind of operation
 
+--- A sequential model of a service. `hearsay help testing` has an example.
+-- @table model
+-- @tfield fun():table init returns the first state, a table of plain data
+-- @tfield fun(state:table,op:op):boolean step changes the state as one server would, and returns
+--   whether the outcome of `op` fits. A second result says why not. An `op` of unknown outcome has
+--   neither `result` nor `error`. Of the failures, `step` gets only errors 20 to 22 and those from
+--   1000 on. It is called in many orders, so it must keep nothing outside `state`
+-- @tfield[opt] fun(op:op):any key operations with different keys are checked apart, each key with a
+--   state of its own
+
 --- An operation of the history.
 -- @table op
 -- @tfield string f its name
@@ -173,10 +186,10 @@
 -- The names of the fields above, for detecting misspelt fields. A test checks that they match the
 -- comments.
 return {
-  workload = { "operations", "generator", "check", "final", "is_behind", "setup", "services",
-    "timeout", "replies", "declines", "styles", "read_back", "new_work", "checks_probes",
-    "before_final", "contents", "census", "smaller", "is_about", "words", "defects",
-    "has_too_little", "excuse", "symptoms", "explore", "spreads", "has_topology",
+  workload = { "operations", "generator", "check", "model", "final", "is_behind", "setup",
+    "services", "timeout", "replies", "declines", "styles", "read_back", "new_work",
+    "checks_probes", "before_final", "contents", "census", "smaller", "is_about", "words",
+    "defects", "has_too_little", "excuse", "symptoms", "explore", "spreads", "has_topology",
     "is_generated", "is_vague", "is_patient", "at_random", "is_fallback" },
   operation_type = { "value", "request", "reply", "is_read", "perform", "result", "misfit",
     "answers", "is_optional", "probe", "marks", "message", "is_local", "may_block" },

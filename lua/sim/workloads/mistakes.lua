@@ -77,6 +77,8 @@ local function misspelt(t, known, prefix)
     local meant = not lists.contains(known, name) and command_line.nearest(name, known)
     if meant == "services" and not declared.find(t[name])[1] then
       return nil -- a field such as `servers` or `service` is the user's own
+    elseif meant == "model" and type(t[name]) ~= "table" then
+      return nil -- and so is a `mode`
     end
     return meant and t[meant] == nil and name:sub(1, 1) == meant:sub(1, 1)
       and ("Hearsay does not read %s%s; did you mean %s?"):format(prefix, name, meant) or nil

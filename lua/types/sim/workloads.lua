@@ -5,7 +5,8 @@
 ---@class sim.workloads.workload
 ---@field operations table an `operation_type` for each name of an operation
 ---@field generator fun(opts:table,random:hearsay.random.random):function returns a function that generates the next operation. That function gets the worker (`index`, `process`, `node`) and the time in microseconds. It returns an operation's name and value, or nil if the worker has nothing to do. The generator may return a second function, which gets each `op` when it has ended
----@field check? fun(history:sim.workloads.op[],opts:table,faults:sim.workloads.fault[]):table gets the operations in the order in which they began. It returns a table with `["valid?"]`: true, false or "unknown". The first entry of that table's `errors` becomes the headline, and its numeric fields become measures. `faults:down_at(time_us)` returns the nodes that were down at a time, as keys. Without `check`, a run finds only errors, broken invariants and replicas that differ
+---@field check? fun(history:sim.workloads.op[],opts:table,faults:sim.workloads.fault[]):table gets the operations in the order in which they began. It returns a table with `["valid?"]`: true, false or "unknown". The first entry of that table's `errors` becomes the headline, and its numeric fields become measures. `faults:down_at(time_us)` returns the nodes that were down at a time, as keys. If it answers "unknown", its first error says why. Without `check` or `model`, a run finds only errors, broken invariants and replicas that differ
+---@field model? sim.workloads.model what one correct server would answer. The history must be linearizable with respect to it, and must also pass `check`
 ---@field final? fun(opts:table,history:sim.workloads.op[],random:hearsay.random.random):function a generator for the end of the run, after all faults. Each worker performs one operation after another, until it gets nil. After the name and the value, it may return the seconds to wait before the operation
 ---@field is_behind? fun(history:sim.workloads.op[]):boolean whether the final reads lack something that may only be late. The run repeats them while they do, and not otherwise
 ---@field setup? fun(opts:table):function returns a function from a node's id to a request that the node gets first
@@ -53,6 +54,12 @@
 ---@field message? string the name that reports use for its request, if `perform` sends a type other than the operation's name. It does not change the request
 ---@field is_local? fun(op:sim.workloads.op):boolean whether the client does it without asking a node
 ---@field may_block? boolean whether it may wait for another client, as a `take` from an empty queue does. A node then counts as recovered if it answers any other kind of operation
+
+---A sequential model of a service. `hearsay help testing` has an example.
+---@class sim.workloads.model
+---@field init fun():table returns the first state, a table of plain data
+---@field step fun(state:table,op:sim.workloads.op):boolean changes the state as one server would, and returns whether the outcome of `op` fits. A second result says why not. An `op` of unknown outcome has neither `result` nor `error`. Of the failures, `step` gets only errors 20 to 22 and those from 1000 on. It is called in many orders, so it must keep nothing outside `state`
+---@field key? fun(op:sim.workloads.op):any operations with different keys are checked apart, each key with a state of its own
 
 ---An operation of the history.
 ---@class sim.workloads.op

@@ -53,7 +53,7 @@ describe("a generated workload", function()
       assert.matches("only errors and invariants were checked", found.headline)
     end
     assert.matches("only errors.*has the same results", sim("check").out)
-    sh:write("correct_workload.lua", (text:gsub("%-%- function.-\n%-%- end", function(comment)
+    sh:write("correct_workload.lua", (text:gsub("%-%- workload.model.-\n%-%- }", function(comment)
       return (("\n" .. comment):gsub("\n%-%- ", "\n"))
     end)))
     assert.equal("the checker found nothing wrong",

@@ -1,0 +1,51 @@
+--- Makes a workload's `model` a part of its `check`, so that every command judges by it. The result
+--- has the model's verdict under `model`, beside the fields from the workload's own `check`.
+
+local checkers = require "sim.checkers"
+local copy_of = require "sim.base.copy"
+local mistakes = require "sim.workloads.mistakes"
+local model_checker = require "sim.checkers.model"
+local refutations = require "sim.checkers.refutations"
+local sorted = require "hearsay.sorted"
+
+local IS_REQUIRED = { init = true, step = true, key = false }
+
+---@param model any
+local function inspect(model)
+  if type(model) ~= "table" then
+    error(("model is a %s, not a table with the functions init and step"):format(type(model)), 0)
+  end
+  for _, name in ipairs(sorted.keys(IS_REQUIRED)) do
+    if (IS_REQUIRED[name] or model[name] ~= nil) and type(model[name]) ~= "function" then
+      error(("model.%s must be a function"):format(name), 0)
+    end
+  end
+end
+
+--- Changes a workload that has a model. Raises if the model lacks a function.
+---@param workload table
+return function(workload)
+  local model, check, has_too_little = workload.model, workload.check, workload.has_too_little
+  inspect(model)
+  if not check and workload.checks_probes == nil then
+    workload.checks_probes = true
+  end
+  function workload.check(history, ...)
+    local found = model_checker.check(model, history) -- first, since `check` may change the history
+    local own, details = { ["valid?"] = true }, nil
+    if check then
+      own, details = mistakes.check_result(check(history, ...))
+    end
+    local result = copy_of(own, { model = found })
+    result["valid?"] = checkers.merge_valid({ own["valid?"] or false, found["valid?"] })
+    return refutations.note(result, found["valid?"] == false or refutations.has(own)), details
+  end
+  function workload.has_too_little(result)
+    if result.model["valid?"] ~= true then
+      return false
+    elseif has_too_little then
+      return has_too_little(result)
+    end
+    return result["valid?"] == "unknown"
+  end
+end

@@ -1,0 +1,119 @@
+-- #slow
+-- A workload's model finds races through every command that judges a run.
+
+local json = require "hearsay.json"
+local shell = dofile("tests/helpers/shell.lua")
+
+local KEY = "verdict-record"
+
+local sh = shell.open(teardown)
+
+local function sim(words)
+  return sh:run(sh.root .. "/sim " .. words, { cwd = sh.folder })
+end
+
+local function results(words)
+  local ran = sim(words .. " --json")
+  return assert(json.decode(ran.out), ran.err)
+end
+
+sh:write("quota.lua", [[local errors = require "hearsay.errors"
+local kv = require "hearsay.kv"
+local node = require "hearsay"
+local settings = node.parameters({ bug = true }, ...)
+errors.define(1001, "over_quota", { definite = true })
+node.on("create", { user = "string", code = "string" }, function(msg)
+  local used, err = kv.lin:read(msg.body.user, 0)
+  if not used then return nil, err end
+  if used >= 2 then return nil, errors.new("over_quota") end
+  used, err = kv.lin:update(msg.body.user, function(n)
+    if n >= 2 and not settings.bug then return nil, errors.new("over_quota") end
+    return n + 1
+  end, 0)
+  return used and { type = "create_ok" }, err
+end)
+node.on("usage", { user = "string" }, function(msg)
+  local used, err = kv.lin:read(msg.body.user, 0)
+  return used and { type = "usage_ok", used = used }, err
+end)]])
+
+local WORKLOAD = [[local workload = require("sim.workloads").from_fields {
+  create = { user = "string", code = "string" }, usage = { user = "string" } }
+workload.model = {
+  key = function(op) return op.value.user end,
+  init = function() return { used = 0 } end,
+  step = function(state, op)
+    if op.f == "usage" then return not op.result or op.result.used == state.used end
+    if op.error then return state.used == 2 end
+    state.used = state.used + 1
+    return state.used <= 2, "the quota was used up"
+  end }
+%s
+return workload]]
+
+local function with(code)
+  sh:write("w.lua", WORKLOAD:format(code or ""))
+  return " quota.lua -w w.lua "
+end
+
+local BUSY = "--no-report --node-count 2 --concurrency 12 --rate 300 --time-limit 1 --latency 20 "
+
+describe("a workload's model", function()
+  it("fails a race in `test`, and again in `check`", function()
+    local ran = sim("test" .. with() .. BUSY)
+    assert.equal(1, ran.status)
+    assert.matches("create {.*got ok, which fits no order.*quota was used up",
+      (ran.out:gsub("%s+", " ")))
+    assert.matches("the model has {used=2}.* s  n%d gets create", ran.out)
+    assert.matches("INVALID.*has the same results", sim("check").out)
+  end)
+
+  it("passes the correct script, also if requests have unknown outcomes", function()
+    local found = results("test" .. with() .. BUSY .. "bug=false --nemesis loss "
+      .. "--nemesis-interval 0.1")
+    assert.is_true(found.stats["info-count"] > 0)
+    assert.is_true(found.workload["valid?"])
+  end)
+
+  it("judges a program that is no script, with the errors that the workload defines", function()
+    sh:write("full.py", [[import json, sys
+for line in sys.stdin:
+    msg = json.loads(line)
+    body = {"type": "init_ok"} if msg["body"]["type"] == "init" else {"type": "error", "code": 1001}
+    body["in_reply_to"] = msg["body"]["msg_id"]
+    print(json.dumps({"src": msg["dest"], "dest": msg["src"], "body": body}), flush=True)]])
+    with('require("hearsay.errors").define(1001, "over_quota", { definite = true })')
+    assert.matches("got over_quota, which fits no order",
+      results("test full.py -w w.lua --no-report --node-count 1 --time-limit 1")[KEY].headline)
+  end)
+
+  it("is checked beside `check`", function()
+    local run = "test" .. with([[workload.check = function(history)
+      return { ["valid?"] = false, errors = { "own error" }, count = #history } end]]) .. BUSY
+    assert.matches("fits no order", results(run)[KEY].headline)
+    local found = results(run .. "bug=false")
+    assert.same({ "own error", found.stats.count }, { found[KEY].headline, found.workload.count })
+  end)
+
+  it("never passes a run on which its search has run out of budget, however short", function()
+    local found = results("test" .. with('require("sim.checkers.model").budget = -1')
+      .. [=[--no-report --load '[[0,0,"usage",{"user":"a"}]]']=])[KEY]
+    assert.equal("UNKNOWN", found.mark)
+    assert.matches("ran out of budget", found.headline)
+  end)
+
+  it("has its mistakes shown with their lines", function()
+    assert.matches("model.step must be a function",
+      sim("test" .. with("workload.model.step = nil")).err)
+    assert.matches("checker failed: w.lua:12: attempt to index", results("test" .. with(
+      "function workload.model.step(state) return state.a.b end") .. BUSY)[KEY].headline)
+  end)
+end)
+
+describe("a checker that answers unknown", function()
+  it("has its own reason shown", function()
+    assert.equal("nobody paid", results("test" .. with([[workload.model = nil
+      workload.check = function() return { ["valid?"] = "unknown", errors = { "nobody paid" } } end
+    ]]) .. BUSY)[KEY].headline)
+  end)
+end)
