@@ -59,6 +59,16 @@ describe("a live cluster that has had data", function()
       assert.equal("n0", choose("n0"))
     end)
 
+    it("names NATS as the cause if it cannot tell who has data", function()
+      world.failures["get data.n1"] = "no answer"
+      assert.equal("JetStream: no answer", choose("n0"))
+    end)
+
+    it("notes the machine that it replaces after a release", function()
+      assert.is_true(history.release_ids(world:claim().bucket, IDS))
+      assert.same({ "n1", "other" }, { choose("n1"), folder.replaces })
+    end)
+
     it("says that an id is taken, and not that its data is missing", function()
       run("n0")
       assert.equal("n0 is taken, by other", choose("n0"))
@@ -125,6 +135,15 @@ describe("a live cluster that has had data", function()
       assert.is_false(is_lost(past))
       assert.is_nil(history.why_refused(bucket))
       assert.is_true(replace("d"))
+    end)
+
+    it("writes a new origin into the claim file, but leaves out one that is the bucket", function()
+      world:folder("n0", { disk = "d1", data = true })
+      choose("n0")
+      folder:write_claim("d1", "today", "earlier")
+      assert.equal("earlier", json.decode(world.files["store/n0.claim"]).origin)
+      folder:write_claim("d1", "today", "today")
+      assert.is_nil(json.decode(world.files["store/n0.claim"]).origin)
     end)
 
     it("keeps the origin in the claim file while it runs on another bucket", function()

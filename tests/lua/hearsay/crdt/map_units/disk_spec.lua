@@ -124,6 +124,18 @@ describe("a map's log", function()
     assert.same({ 1, before + 1 }, { commits, count(host) })
   end)
 
+  it("can be read outside a node, which has no watchdog", function()
+    local host, records = start(), 0
+    lab.fill(host.map, 16, LARGE)
+    host.replica:save()
+    local map_log = dofile("lua/hearsay/crdt/map/log.lua")
+    local pieces = { json.encode(last_record(host)) }
+    local source = { name = "map.log", logs = host.disk.stored, chunks = "cells",
+      pieces = function() return table.remove(pieces) end }
+    map_log.replay(source, function() records = records + 1 end)
+    assert.same({ 1, "table" }, { records, type((map_log.read_chunk(source, 0))) })
+  end)
+
   it("has each change, expiry and forgotten life once", function()
     local host, other = start(), lab.replicas("b")
     host.map:put("unsaved", 1, { ttl = 0.1 })

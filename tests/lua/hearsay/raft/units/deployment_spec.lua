@@ -220,6 +220,14 @@ describe("the status of a waiting Raft server", function()
 end)
 
 describe("the offer of a snapshot", function()
+  it("stays wanted while the follower's own snapshot is no newer", function()
+    local host = waiting({ names("b"), entry(1, 1), entry(1, 2), names("a") })
+    host:call(function() host.server.machine:write_snapshot(false) end)
+    host:run(0.1)
+    host.server.follower.snapshot_from = 5
+    assert.equal(5, heartbeat(host, {}).snapshot_from)
+  end)
+
   it("lapses once the follower has a newer snapshot of its own", function()
     local host = waiting({ names("b"), entry(1, 1), entry(1, 2), names("a") })
     host.server.follower.snapshot_from = 3
