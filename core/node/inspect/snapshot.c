@@ -1,6 +1,7 @@
 #include "node/inspect/snapshot.h"
 
 #include "base/hash.h"
+#include "node/inspect/map_entries.h"
 #include "node/tasks/timer_data.h"
 #include "script/frames.h"
 #include "script/lazy.h"
@@ -16,7 +17,7 @@ enum { MAX_COUNTED = 20000000, LONG_TEXT_BYTES = 200 };
 
 /* The classes of objects, as cached in `classes`. The class of a set or a log is CLASS_COLLECTION
  * plus the offset of its struct collection within the userdata. */
-enum { CLASS_DATA = 1, CLASS_CODE, CLASS_DICT, CLASS_COLLECTION };
+enum { CLASS_DATA = 1, CLASS_CODE, CLASS_DICT, CLASS_MAP, CLASS_COLLECTION };
 
 struct copier {
   lua_State *L;
@@ -98,7 +99,12 @@ static uintptr_t classify_table(lua_State *L)
   lua_pop(L, 1);
   if (type == LUA_TSTRING)
     return CLASS_DICT;
-  return is_code ? CLASS_CODE : CLASS_DATA;
+  if (!is_code)
+    return CLASS_DATA;
+  (void)snapshot_push_field(L, "__name");
+  const bool is_map = strcmp(string_at(L, -1), "hearsay.map") == 0;
+  lua_pop(L, 1);
+  return is_map ? CLASS_MAP : CLASS_CODE;
 }
 
 /* Returns the class of a userdata. It and its metatable must be at the top of the stack. */
@@ -325,6 +331,22 @@ static void copy_dict(struct copier *c, struct snapshot_entry *e, int depth)
     }
 }
 
+/* Copies a crdt.map in the same way. */
+static void copy_map(struct copier *c, struct snapshot_entry *e, int depth)
+{
+  struct map_entries entries;
+  e->value.type = SNAPSHOT_TABLE;
+  map_entries_begin(&entries, c->L);
+  while (!e->value.is_cut && map_entries_next(&entries))
+    if (has_room(c, e, depth)) {
+      struct snapshot_entry entry = {.key = text_atom(c, SNAPSHOT_STRING, entries.key), .span = 1};
+      entry.value = json_atom(c, bytes_slice(&entries.text));
+      add_entry(c, &entry);
+    }
+  c->context->work += entries.work;
+  c->result |= map_entries_end(&entries);
+}
+
 /* Copies an object of the library, such as a protocol. Only the sets and logs in its fields count
  * as data. */
 // NOLINTNEXTLINE(misc-no-recursion): SNAPSHOT_DEPTH ends it
@@ -440,6 +462,8 @@ static void copy(struct copier *c, struct snapshot_atom key, int depth)
     copy_library_object(c, &e, depth);
   else if (class == CLASS_DICT)
     copy_dict(c, &e, depth);
+  else if (class == CLASS_MAP)
+    copy_map(c, &e, depth);
   else if (type == LUA_TTABLE && is_lazy(c->L))
     copy_lazy_list(c, &e);
   else if (type == LUA_TTABLE && c->context->calls_tostring && is_masked(c->L))

@@ -7,6 +7,7 @@
  * false`. The library's protocols set that field, so only their sets and logs are copied. For a
  * dict, it is the name of the field with its items (bind/dict.c), which are copied. The value
  * true changes nothing here, but any value keeps the JSON encoder from sending the table's fields.
+ * A crdt.map is known by its `__name`, and its entries are copied (map_entries.h).
  */
 #ifndef HEARSAY_NODE_INSPECT_SNAPSHOT_H
 #define HEARSAY_NODE_INSPECT_SNAPSHOT_H

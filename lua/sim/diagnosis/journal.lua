@@ -16,6 +16,8 @@ local services = require "sim.services"
 ---@field drop sim.Drop? why the network dropped the message; nil if any copy of it arrived
 ---@field sent_at integer the index of its send event among all events of the journal
 ---@field words string? a description that a failure's story shows in place of the message's fields
+---@field is_folded true? set by a story that leaves the message out, since it is the library's
+---@field summary string? what such a story calls the message if it changes the script's data
 ---@field quoted string|false|nil for socket data, its protocol's message type or a quotation of its
 ---   bytes; false if neither is available
 ---@field is_handshake boolean? true for socket data that only sets up a connection

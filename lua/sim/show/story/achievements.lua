@@ -10,6 +10,7 @@ local lists = require "sim.base.lists"
 ---@class sim.Protocol
 ---@field types string[] the types of the protocol's messages
 ---@field keeps_losses boolean? whether lost messages stay visible, since they explain what follows
+---@field summaries table<string, string>? by type, what a step calls the message that wakes it
 ---@field read fun(messages: sim.Message[]): sim.Achievement[] summarises this protocol's messages
 
 ---@param message sim.Message
@@ -104,10 +105,48 @@ local function read_links(messages)
 end
 
 ---@type sim.Protocol[]
-return {
+local FIXED = {
   { read = read_raft, types = { "raft_append", "raft_appended", "raft_forward", "raft_refused",
     "raft_survey", "raft_surveyed", "raft_vote", "raft_voted", "raft_compare" } },
   { read = read_swim, types = { "swim_ping", "swim_ping_for", "swim_ack" } },
   { read = read_links, types = { "link_ack", "link_compare", "link_compare_ok", "link_done" },
     keeps_losses = true },
 }
+
+-- Returns the protocol of the crdt.map whose messages have this name. Its summary has the last
+-- delta that each node has got from each peer.
+---@param name string
+---@return sim.Protocol
+local function of_map(name)
+  local function read(messages)
+    local last = {}
+    local deltas = lists.filter(messages, function(message)
+      return message.body.type == name and message.received_us ~= nil
+    end)
+    for _, message in ipairs(deltas) do
+      last[message.src .. " " .. message.dest] = message
+    end
+    return lists.map(deltas, function(message)
+      return last[message.src .. " " .. message.dest] == message
+        and by_sender(message, ("has sent %s its changes of the map"):format(message.dest)) or nil
+    end)
+  end
+  local types = lists.map({ "", "_offer", "_pull", "_ack", "_pull_ack" }, function(suffix)
+    return name .. suffix
+  end)
+  return { read = read, types = types, keeps_losses = true,
+    summaries = { [name] = "changes of a map" } }
+end
+
+--- Returns the library's protocols. A script names the messages of each of its maps, so those are
+--- recognised by the fields of their offers.
+---@param messages sim.Message[] the messages of a run
+---@return sim.Protocol[]
+return function(messages)
+  local names = lists.map(messages, function(message)
+    local body = message.body
+    return body.life and body.digest and body.owners and tostring(body.type):match("^(.+)_offer$")
+      or nil
+  end)
+  return lists.append(lists.map(lists.distinct(names), of_map), FIXED)
+end

@@ -260,7 +260,7 @@ end
 local function build_for_script(self, record)
   local run, writer, places = self.run, comparing_writer(self), {}
   for _, message in ipairs(self.journal.messages) do
-    if script.covers(record, message, run) then
+    if script.covers(record, message) then
       writer:leave_out(message)
     end
   end
@@ -373,6 +373,7 @@ function story.build(run, is_open, passing, fails_without_reloads)
       proof.end_us = self.raised.time_us -- no later step shows an effect of the error
     end
   end
+  library.mark(run, self.journal)
   local record = is_open and steps.read(run, self.journal)
   if run.opts.engine.server then
     build_for_servers(self)

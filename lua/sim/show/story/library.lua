@@ -3,7 +3,7 @@
 
 local facts = require "sim.diagnosis.facts"
 local lists = require "sim.base.lists"
-local protocols = require "sim.show.story.achievements"
+local protocols_of = require "sim.show.story.achievements"
 
 local library = {}
 
@@ -41,14 +41,17 @@ function library.is_folded(run)
   return not (broken and broken.kind ~= "replica" and facts.is_librarys(broken))
 end
 
---- Whether a story leaves out messages of this type, since they are the library's.
+--- Marks the messages of the library's protocols as `is_folded`, and gives some a summary.
 ---@param run sim.Run
----@param message sim.Message
----@return boolean
-function library.folds(run, message)
-  return library.is_folded(run) and lists.find(protocols, function(protocol)
-    return lists.contains(protocol.types, message.body.type)
-  end) ~= nil
+---@param journal sim.Journal
+function library.mark(run, journal)
+  for _, protocol in ipairs(library.is_folded(run) and protocols_of(journal.messages) or {}) do
+    for _, message in ipairs(journal.messages) do
+      if lists.contains(protocol.types, message.body.type) then
+        message.is_folded, message.summary = true, (protocol.summaries or {})[message.body.type]
+      end
+    end
+  end
 end
 
 --- Flags the events of the library's messages as folded, and adds each protocol's summaries.
@@ -58,7 +61,7 @@ end
 ---@param end_us number
 ---@param add sim.Add
 function library.fold(run, events, journal, end_us, add)
-  for _, protocol in ipairs(library.is_folded(run) and protocols or {}) do
+  for _, protocol in ipairs(library.is_folded(run) and protocols_of(journal.messages) or {}) do
     local folded = lists.filter(events, function(event)
       return is_part_of(event, protocol, journal)
     end)

@@ -5,7 +5,6 @@
 local faults = require "sim.nemesis.faults"
 local fields = require "sim.show.story.fields"
 local format = require "sim.base.format"
-local library = require "sim.show.story.library"
 local lineage = require "sim.diagnosis.lineage"
 local lists = require "sim.base.lists"
 local repeats = require "sim.diagnosis.repeats"
@@ -274,12 +273,10 @@ end
 -- library's protocols, this line is hidden by default, as those messages are.
 ---@private
 ---@param list sim.Message[]
----@param run sim.Run
-function Writer:left_out(list, run)
+function Writer:left_out(list)
   local event = self.add(list[1].sent_us, "message",
     ("%d messages that differ from a run that passes, not shown"):format(#list))
-  if event and not lists.find(list, function(message) return not library.folds(run, message) end)
-  then
+  if event and not lists.find(list, function(message) return not message.is_folded end) then
     event["is-folded"] = true
   end
 end
@@ -306,7 +303,7 @@ function Writer:differences(anchors, run, until_us)
   for at, first in ipairs(lines) do
     if left_out > 1 and at > FIRST_DIFFERENCES and at <= FIRST_DIFFERENCES + left_out then
       if at == FIRST_DIFFERENCES + 1 then
-        self:left_out(table.move(lines, at, at + left_out - 1, 1, {}), run)
+        self:left_out(table.move(lines, at, at + left_out - 1, 1, {}))
       end
     else
       local cause = lineage.triggers(self.journal, first, run)[1]

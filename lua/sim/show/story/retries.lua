@@ -3,7 +3,6 @@
 
 local fields = require "sim.show.story.fields"
 local format = require "sim.base.format"
-local library = require "sim.show.story.library"
 local lists = require "sim.base.lists"
 local messages = require "sim.show.story.messages"
 
@@ -93,7 +92,7 @@ function retries.add_events(writer, ops, run)
   end
   local requests = lists.filter(writer.journal.messages, function(message)
     return message.sent_us >= (from_us[message.src] or math.huge)
-      and not (message.is_clients or message.request or library.folds(run, message))
+      and not (message.is_clients or message.request or message.is_folded)
   end)
   requests = table.move(requests, 1, MAX_REQUESTS, 1, {})
   local involved, others = {}, {}

@@ -42,10 +42,11 @@ describe("the library's messages in a story", function()
 
   it("are not counted in a line of their own", function()
     local function is_folded(type)
-      local event = {}
-      messages.new({ messages = {} }, function() return event end):left_out({
+      local event, journal = {}, { messages = {
         { body = { type = "raft_append" }, sent_us = 1 }, { body = { type = type }, sent_us = 2 },
-      }, { broken = {} })
+      } }
+      library.mark({ broken = {} }, journal)
+      messages.new({ messages = {} }, function() return event end):left_out(journal.messages)
       return event["is-folded"] == true
     end
     assert.same({ true, false }, { is_folded("raft_vote"), is_folded("mine") })

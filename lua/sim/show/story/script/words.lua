@@ -69,7 +69,8 @@ function Words:arrival(step)
   if not message then
     return "a message"
   end
-  local text = self.describe(message) .. (message.is_clients and "" or " from " .. message.src)
+  local text = (message.summary or self.describe(message))
+    .. (message.is_clients and "" or " from " .. message.src)
   text = step.is_copy and "a copy of " .. text or text
   if words.is_late(step, self.run) then
     text = ("%s, sent at %s"):format(text, format.seconds(message.sent_us * 1000))
