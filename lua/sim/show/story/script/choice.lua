@@ -319,13 +319,47 @@ local function show_failing(one, source)
   end
 end
 
+-- Quotes the waits and the conditions of the steps that race, even if earlier steps ran them. Those
+-- are the steps of a shown operation that waits while another one runs. A race lies in what each
+-- of them has seen, and what it has concluded.
+---@param all sim.ChosenStep[]
+---@param context sim.ScriptContext
+local function show_races(all, context)
+  local by_op = {} ---@type table<sim.Operation, sim.ChosenStep[]>
+  for _, one in ipairs(all) do
+    if context.listed[one.step.op] then
+      lists.add(by_op, one.step.op, one)
+    end
+  end
+  local function has_rival(own)
+    for _, other in pairs(by_op) do
+      if other ~= own and other[1].step.number < own[#own].step.number
+        and own[1].step.number < other[#other].step.number then
+        return true
+      end
+    end
+    return false
+  end
+  for _, own in pairs(by_op) do
+    for _, one in ipairs(own[2] and has_rival(own) and own or {}) do
+      local is_seen = {}
+      for _, row in ipairs(one.is_shown and one.rows or {}) do
+        if (row.is_resumed or context.source:at(row).is_branch) and not is_seen[key_of(row)] then
+          one.is_quoted[row], is_seen[key_of(row)] = true, true
+        end
+      end
+    end
+  end
+end
+
 ---@param steps sim.ScriptStep[] the steps up to the failure
 ---@param context sim.ScriptContext
 ---@param failing sim.ScriptStep?
----@param is_brief boolean whether to leave out the lines and steps that change no state
+---@param detail "races"|"firsts"|"changes" "firsts" does not quote the lines of racing steps again,
+---   and "changes" also leaves out the lines and steps that change no state
 ---@return sim.ChosenStep[] # the steps to show, in the order in which they ran
-function choice.take(steps, context, failing, is_brief)
-  local all, by_step, latest = {}, {}, {}
+function choice.take(steps, context, failing, detail)
+  local all, by_step, latest, is_brief = {}, {}, {}, detail == "changes"
   for at, step in ipairs(steps) do
     all[at] = candidate(step, context)
     by_step[step], all[at].is_brief = all[at], is_brief
@@ -347,6 +381,9 @@ function choice.take(steps, context, failing, is_brief)
     if one.is_shown and not is_brief and asking and asking.step.request then
       asking.is_shown = asking.is_shown or asking.step.cause ~= "timeout"
     end
+  end
+  if detail == "races" then
+    show_races(all, context)
   end
   for _, one in ipairs(all) do
     local like = latest[one.shape]

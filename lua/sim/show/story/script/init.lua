@@ -5,7 +5,6 @@ local ending = require "sim.show.story.script.ending"
 local files_of = require "sim.show.story.script.files"
 local format = require "sim.base.format"
 local layout = require "sim.show.story.layout"
-local library = require "sim.show.story.library"
 local lines_of = require "sim.show.story.script.lines"
 local lists = require "sim.base.lists"
 local messages = require "sim.show.story.messages"
@@ -51,11 +50,10 @@ local VALUE_COLUMNS = 56 -- the maximum width of a value in a message
 --- message, or sent the request that it answers.
 ---@param record sim.Steps
 ---@param message sim.Message
----@param run sim.Run
 ---@return boolean
-function script.covers(record, message, run)
+function script.covers(record, message)
   local sender = record.sender[message.id] or message.request and record.sender[message.request.id]
-  return sender ~= nil and sender.is_scripts and not library.folds(run, message)
+  return sender ~= nil and sender.is_scripts and not message.is_folded
 end
 
 -- Whether a step starts handling a shown operation at once, so that both can share a heading.
@@ -135,7 +133,7 @@ local function draft(self, chosen, words)
           or begins_operation(self, step) and message.request == step.message
           and step.op.result == true
       end
-      return library.folds(self.focus.run, message)
+      return message.is_folded == true
     end, quotes_answer[step.next])
     local text = words:heading(step, name_of(self, step.node, step.op))
     if one.is_end then
@@ -166,15 +164,14 @@ local function places_of(self, rows)
 end
 
 ---@param step sim.ScriptStep
----@param run sim.Run
 ---@param is_drawn table<sim.Message, true> the messages that earlier steps have arrows for
 ---@return sim.Arrow[]?
-local function arrows_of(step, run, is_drawn)
+local function arrows_of(step, is_drawn)
   local parts = lists.append({ step }, step.events)
   table.insert(parts, { message = step.message and step.message.reply }) -- perhaps after a wait
   local arrows = lists.map(parts, function(of)
     local message = of.message
-    if message and not (is_drawn[message] or message.is_clients or library.folds(run, message)) then
+    if message and not (is_drawn[message] or message.is_clients or message.is_folded) then
       is_drawn[message] = true
       return messages.arrow(message)
     end
@@ -260,11 +257,13 @@ local function choose(self, steps, words)
     return #layout.story(draft(self, chosen, words), layout.COLUMNS, {})
   end
   local failing = failing_step(self, steps)
-  local chosen = choice.take(steps, self, failing, false)
+  local chosen = choice.take(steps, self, failing, "firsts")
   if rows_of(chosen) <= MAX_ROWS then
-    return chosen, "Repeated lines are left out;"
+    local with_races = choice.take(steps, self, failing, "races")
+    return rows_of(with_races) <= MAX_BRIEF_ROWS and with_races or chosen,
+      "Repeated lines are left out;"
   end
-  chosen = choice.take(steps, self, failing, true)
+  chosen = choice.take(steps, self, failing, "changes")
   if rows_of(chosen) <= MAX_BRIEF_ROWS then
     return chosen, "This run is long, so only lines that change state are shown;"
   end
@@ -286,7 +285,7 @@ end
 function script.add_events(self)
   local run, record = self.focus.run, self.record
   local steps = lists.filter(record.list, function(step)
-    local is_late_reply = step.asker and script.covers(record, step.message.request, run)
+    local is_late_reply = step.asker and script.covers(record, step.message.request)
     return step.time_us <= self.focus.end_us and (step.is_scripts or is_late_reply)
       and (step.cause ~= "start" or step.time_us > 0)
   end)
@@ -305,7 +304,7 @@ function script.add_events(self)
     local step, drafted = one.step, drafts[at]
     local event = begins_operation(self, step) and self.listed[step.op].event
       or assert(self.add(step.time_us, "step", drafted.text, step.node))
-    event.time, event.arrows = drafted.time, arrows_of(step, run, is_drawn)
+    event.time, event.arrows = drafted.time, arrows_of(step, is_drawn)
     event.lines, event.ran = drafted.lines, places_of(self, one.rows)
     self.places[event], is_shown[step] = step.next_id - 1 + step.number / (#record.list + 1), true
   end
