@@ -71,6 +71,8 @@ function disk.is_shown(run)
     return says
   elseif lists.find(run.opts.roles or {}, function(role) return role.spared end) then
     return true -- state in a spared role is as safe as state on a disk
+  elseif run.world:declarations("replica in memory")[1] then
+    return true -- a real node demands one, and the seeds must show that
   end
   local ids = samples_of(run)
   local found = lists.map(ids, function(id) return state_file(run, id) end)

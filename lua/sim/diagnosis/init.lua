@@ -180,6 +180,20 @@ local function warn_of_c_modules(run)
   end
 end
 
+-- A real node with a disk does not start if it gossips a replica that it does not keep. A strict
+-- run fails for that too; any other run only gets a note (sim.run.leniencies).
+---@param run sim.Driver
+local function find_unstored_replica(run)
+  local found = run.opts.strict and run.world:declarations("replica in memory")[1]
+  if found then
+    incidents.add(run, { kind = "unstored replica", node = found.node,
+      summary = format.clean("a real node would not start, since a restart would lose the replica "
+        .. "at " .. found.place),
+      text = "store it with durable.keep. If it may be lost, give gossip.start the option "
+        .. "durable = false" })
+  end
+end
+
 --- Adds problems, incidents and warnings to a run that has ended, while its world is still open.
 ---@param run sim.Driver
 ---@param message string? the error that ended the run early
@@ -194,6 +208,7 @@ function diagnosis.conclude(run, message)
   end
   fidelity.collect(run)
   find_disconnected_graph(run)
+  find_unstored_replica(run)
   collect_warnings(run)
   warn_of_early_messages(run)
   warn_of_c_modules(run)

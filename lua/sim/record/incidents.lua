@@ -21,6 +21,7 @@ local warnings = require "sim.base.warnings"
 ---| "keeps refusing" # a kind of generated request gets only error 11 in the end
 ---| "data race" # a program's race detector reported a race
 ---| "graph fails" # a real node could not build the graph
+---| "unstored replica" # a real node would refuse to start, since a restart would lose a replica
 ---| "other program" # only in a stored run: another program ran in place of the script
 ---| "no handler"
 ---| "bad field"
@@ -64,7 +65,7 @@ incidents.LABELS = {
   ["different commits"] = "different commits", ["data race"] = "data races",
   ["disconnected graph"] = "disconnected graph", ["census failed"] = "census failed",
   ["traceback"] = "tracebacks", ["replicas differ"] = "replicas differ",
-  ["keeps refusing"] = "keeps refusing",
+  ["keeps refusing"] = "keeps refusing", ["unstored replica"] = "unstored replica",
 }
 
 local text, integer = schema.text, schema.integer

@@ -12,6 +12,7 @@
 ---| "storm"
 ---| "standstill"
 ---| "no answer"
+---| "unstored replica"
 ---| "script error"
 ---| "slow reply"
 ---| "late"
@@ -117,6 +118,10 @@ return {
   { code = "no answer", class = "hang", mark = "INVALID",
     except = { latency = "UNKNOWN" },
     meaning = "a node did not answer at its start" },
+  { code = "unstored replica", class = "crash", mark = "INVALID", traits = { "incident" },
+    except = { latency = "DEFECT" },
+    meaning = "with `--strict` and `--disk`, a script gossips a replica that it does not keep, so "
+      .. "a real node would not start" },
   { code = "script error", class = "crash", mark = "OVERLOOKED",
     except = { strict = "INVALID", latency = "DEFECT", lenient = "DEFECT" },
     meaning = "a node had an uncaught error; a server's log does not count" },
@@ -186,6 +191,7 @@ return {
   { code = "different graphs", class = "violation", mark = "DOUBT", traits = { "incident" },
     meaning = "two nodes disagree on a link of the script's graph" },
   { code = "graph fails", class = "violation", mark = "DOUBT", traits = { "incident" },
+    except = { strict = "INVALID", latency = "DEFECT" },
     meaning = "a script's graph file runs in the simulator, but not on a real node" },
   { code = "different commits", class = "violation", mark = "DOUBT",
     traits = { "difference" },

@@ -52,6 +52,7 @@ return {
   ["storm"] = {},
   ["standstill"] = {},
   ["no answer"] = {},
+  ["unstored replica"] = { headline = "alone", topic = "problem" },
   ["script error"] = { headline = "alone", topic = "other script error", next = "story" },
   ["slow reply"] = { phrase = timing.slow_reply },
   ["late"] = { phrase = timing.delay, next = "story" },
