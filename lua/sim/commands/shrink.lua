@@ -9,6 +9,7 @@ local copy_of = require "sim.base.copy"
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
 local follow_up = require "sim.run.follow_up"
+local items_of = require "sim.show.account.items"
 local last_run = require "sim.store.last_run"
 local nemesis = require "sim.nemesis"
 local next_step = require "sim.show.next_step"
@@ -93,8 +94,11 @@ function shrink.main(opts)
   end
   local title = { workload = workload, program = description.title(opts.run),
     remark = ("seed %d"):format(opts.run.seed) }
-  print_result(opts, copy_of(found, { account = false }),
-    shrunk.render(found, terminal.style(opts), { shows_all = opts.all_messages, title = title }))
+  local first = found["first-failure"] and items_of.new("condition", "Before shrinking",
+    found["first-failure"] .. ". If that is another failure, the checker may rely on a request "
+      .. "that was dropped.")
+  print_result(opts, copy_of(found, { account = false }), shrunk.render(found, terminal.style(opts),
+    { shows_all = opts.all_messages, title = title, items = { first } }))
   last_run.remember({ by = "shrink", command = found.command }, opts.run)
   open_option.after(opts)
   return FAILS

@@ -6,7 +6,9 @@ local cells = require "sim.verdict.cells"
 local challenge_run = require "sim.shrink.challenge_run"
 local deployment = require "sim.shrink.deployment"
 local description = require "sim.options.description"
+local extension = require "sim.base.extension"
 local failure = require "sim.base.failure"
+local finding = require "sim.verdict.finding"
 local follow_up = require "sim.run.follow_up"
 local format = require "sim.base.format"
 local interrupts = require "sim.base.interrupts"
@@ -39,6 +41,8 @@ local verdicts = require "sim.show.verdict"
 ---@field provenance sim.Provenance?
 ---@field verdict string
 ---@field account sim.Account the result of the smallest run; a file has only its verdict record
+---@field first-failure string? the headline of the run before shrinking, if the user's own checker
+---   has failed it with other words than the smallest run
 ---@field nodes integer
 ---@field faults integer
 ---@field operations integer
@@ -182,6 +186,16 @@ local function shrink(trials, limits)
   return found
 end
 
+-- Returns the headline of a run that a user's `check` has failed. Such a checker may rely on an
+-- operation that the shrinker drops, and then fail a smaller run for another reason.
+---@param run sim.Run
+---@return string?
+local function own_checkers_failure(run)
+  local found = extension.is_file(run.workload) and finding.first({ run.decision.cause }, "history")
+  local is_own = found and not (run.rules.model and assert(found.evidence.result).model.witness)
+  return is_own and accounts.of(run).headline or nil
+end
+
 -- Whether the command lists all faults and operations.
 local function is_listed(trials)
   return (trials.best.faults or not trials.run.faults[1])
@@ -202,9 +216,10 @@ function shrinker.run(opts, limits, shown)
   end)
   machine.deadline(limits.deadline)
   machine.keep_code(true)
-  local fails, is_rejected, role
+  local fails, is_rejected, role, first
   local found, why, status = failure.catch(function()
     fails, is_rejected = begin(trials, opts)
+    first = fails and own_checkers_failure(trials.run) or nil
     local causes = fails and shrink(trials, limits)
     role = causes and opts.from and deployment.role(trials, opts, causes.causes)
     return causes
@@ -250,7 +265,7 @@ function shrinker.run(opts, limits, shown)
   return {
     command = run.command, verdict = verdicts.line(verdict), [verdicts.KEY] = verdict,
     account = account, nodes = #run.opts.nodes, provenance = provenance.of(run),
-    faults = #run.faults,
+    faults = #run.faults, ["first-failure"] = first ~= account.headline and first or nil,
     ["our-limits"] = notices[1] and notices or nil,
     operations = #scenario.load_of(run), runs = trials.runs, story = json.array(events),
     causes = found.causes, ["cause-seeds"] = found.seeds, ["failing-seeds"] = found.failing,
