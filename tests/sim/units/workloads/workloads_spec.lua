@@ -110,7 +110,8 @@ describe("a workload is inferred from what a script handles:", function()
     ["topology broadcast"] = UNKNOWN .. "(topology, broadcast): name it with -w.\n" .. OWN,
     ["brodcast read"] = UNKNOWN .. "(brodcast, read): did you mean broadcast in place of brodcast?",
     [""] = UNKNOWN .. "(nothing): a node registers handlers with node.on, and a server file must "
-      .. "require sim.server. Otherwise name it with -w",
+      .. "require sim.server. Otherwise name it with -w. If this file is itself a workload, name "
+      .. "the node's script first, and this file after -w",
     ["add push read"] = UNKNOWN .. "(add, push, read): name it with -w: g-set, g-counter or "
       .. "pn-counter.\n" .. OWN,
     ["txn"] = UNKNOWN .. "(txn): name it with -w: txn-rw-register or txn-list-append.\n" .. OWN,
