@@ -93,10 +93,13 @@ local function item_of(plan, role, column, run, allowed)
   local long = (name == "pause" or name == "partition") and timeouts.outlast(role, LONG) or LONG
   local length = run.is_long and math.max(long, math.ceil(FAILOVERS * (traits.clock.failover or 0)))
     or run.seconds_each and run.seconds_each * #role.nodes or BRIEF
+  -- A kill of the only node leaves every client waiting for its time-out.
+  local blocks_all = name == "kill" and traits.client_nodes == 1 and not traits.has_sockets
+  local after = (run.is_long or blocks_all) and AFTER_LONG or AFTER_BRIEF
   local item = { role = role.name or cells_of.ONLY_ROLE, column = column.name,
     is_long = run.is_long == true,
     window = { name = name, nodes = nodes, from = from, to = from + length }, any_of = any_of,
-    after = (run.is_long and AFTER_LONG or AFTER_BRIEF) * math.max(1, traits.clock.scale / 2) }
+    after = after * math.max(1, traits.clock.scale / 2) }
   if run.reads_disks then
     return lists.contains(allowed, "kill") and aim_at_disks(item, role, run.file, traits) or nil
   end
