@@ -14,6 +14,6 @@ describe("the manual's mailer", function()
   end
 
   it("runs in a spec, in two searches and on NATS, after the page's other specs", function()
-    assert.equal(8, page.run("lua/docs/testing.md"))
+    assert.equal(9, page.run("lua/docs/testing.md"))
   end)
 end)

@@ -7,6 +7,7 @@ local clocks = require "sim.calibration.clock"
 local decide = require "sim.verdict.decide"
 local description = require "sim.options.description"
 local disk = require "sim.calibration.disk"
+local extension = require "sim.base.extension"
 local generated_load = require "sim.run.load.generated"
 local failure = require "sim.base.failure"
 local fidelity = require "sim.diagnosis.fidelity"
@@ -178,6 +179,7 @@ local function observe(opts, changes, tick)
   found.unsupported = generated_load.unsupported(run)
   found.ignores_probes = found.has_sockets and not run.rules.checks_probes or nil
   found.is_maelstroms = run.policy == "maelstrom"
+  found.has_own_workload = extension.is_file(run.workload)
   found.has_final_reads = run.rules.final ~= nil
   found.reads_back = run.rules.read_back ~= nil
   found.needs_converge = needs_converge(run)

@@ -1,6 +1,8 @@
 --- Says what a search has tried: the faults in plain words, and the table of roles and faults if
 --- that shows more. --verbose adds the counts, and always has the table.
 
+local blind_spots = require "sim.workloads.blind_spots"
+local cells_of = require "sim.verdict.cells"
 local checklist = require "sim.show.checklist"
 local effects = require "sim.nemesis.effects"
 local fault_records = require "sim.nemesis.faults"
@@ -113,8 +115,11 @@ end
 ---@param page sim.ScreenPage
 ---@param faults sim.Effects[]
 ---@param has_passed boolean false if no run could be judged
-local function add_faults(page, faults, has_passed)
-  local listed = {}
+---@param unjudged sim.Cell[] the table says that these have no verdict, so no list has their faults
+local function add_faults(page, faults, has_passed, unjudged)
+  local listed = lists.map(has_passed and unjudged or {}, function(cell)
+    return kind_of(cell.runs[1].fault)
+  end)
   local function add(label, test, describe)
     local names = lists.map(faults, function(sum)
       return test(sum) and not lists.contains(listed, kind_of(sum.fault)) and sum.fault or nil
@@ -165,7 +170,8 @@ end
 ---@param totals sim.Totals
 local function add_tried(page, totals)
   local record = totals.tried
-  add_faults(page, faults_of(totals), totals["valid-count"] > 0)
+  add_faults(page, faults_of(totals), totals["valid-count"] > 0,
+    cells_of.with(totals.checklist, "unknown"))
   add_rows(page, "Also passed", { totals["challenge-seeds"] and totals["challenge-seeds"] > 0
     and not lists.find(totals.doubts, function(doubt) return doubt.kind == "challenge" end)
     and ("the challenge's own test, with %s"):format(
@@ -182,6 +188,7 @@ local function add_tried(page, totals)
       tried.quoted(unknown))
   end))
   add_rows(page, "Not reached", totals_of.unreached(totals))
+  add_rows(page, "Blind spots", { blind_spots.describe(totals.reached) })
   page:paragraph(record["is-partial"] and tried.PARTIAL or "")
   for _, line in ipairs(page.is_verbose and tried.fault_lines(record) or {}) do
     page:paragraph(line, { indent = 2 })

@@ -2,6 +2,7 @@
 --- seed, and turns the finished run into an outcome.
 
 local accounts = require "sim.show.account"
+local blind_spots = require "sim.workloads.blind_spots"
 local cells = require "sim.verdict.cells"
 local schedule = require "sim.explore.schedule"
 local decide = require "sim.verdict.decide"
@@ -51,6 +52,7 @@ local workloads = require "sim.workloads"
 ---@field sometimes table<string, boolean>? whether each situation of node.sometimes happened
 ---@field goes_on boolean? the run had a single node, so a failure does not end the search
 ---@field mistakes sim.Mistake[]? the warnings about a custom workload or custom faults
+---@field reached sim.Reached? what the requests of a generated workload have reached
 ---@field has_no_checker boolean? the workload has no checker
 ---@field has_compared_replicas boolean? the run has compared the library's replicas
 ---@field is_slow boolean? the run took too long and was stopped, see sim.batch.sweep
@@ -87,7 +89,7 @@ local function summarize(run)
   local outcome = { fingerprint = run.fingerprint, operations = #run.history, sometimes = {},
     messages = run.results.net.all["msg-count"], nodes = #run.opts.nodes,
     workload = run.workload, has_no_checker = not workloads.has_checker(run.workload) or nil,
-    has_compared_replicas = run.has_compared_replicas }
+    has_compared_replicas = run.has_compared_replicas, reached = blind_spots.of(run, run.rules) }
   local effective = timeline.effective(run)
   outcome.outage = math.floor(timeline.longest(lists.filter(effective, function(window)
     return window.cut or window.silenced

@@ -2,6 +2,7 @@
 
 local accounts = require "sim.show.account"
 local aggregate = require "sim.verdict.aggregate"
+local blind_spots = require "sim.workloads.blind_spots"
 local cells = require "sim.verdict.cells"
 local checklist = require "sim.show.checklist"
 local copy_of = require "sim.base.copy"
@@ -63,6 +64,7 @@ local workloads = require "sim.workloads"
 ---@field checker-error string? an error that the checker raised, with its seed
 ---@field no-checker boolean? true if the workload has no checker
 ---@field compared-replicas boolean? true if such a search has compared replicas in some run
+---@field reached sim.Reached? what the requests of a generated workload have reached
 ---@field checklist sim.Cell[]
 ---@field styles sim.StrategyCount[]
 ---@field requested string[] the faults that the user has named
@@ -107,7 +109,7 @@ local PART = schema.object({
   ["slow-seeds"] = schema.list(integer), ["cannot-judge"] = text, tried = tried.schema,
   doubt = text, ["checker-error"] = text, checklist = cells.schema, requested = schema.list(text),
   ["longest-outage"] = integer, ["challenge-seeds"] = integer, ["no-checker"] = schema.boolean,
-  ["compared-replicas"] = schema.boolean,
+  ["compared-replicas"] = schema.boolean, reached = blind_spots.schema,
   survey = text, largest = schema.object({ nodes = integer, operations = integer }),
   styles = schema.list(schema.object({ name = text, seeds = integer }, { ["why-off"] = text })),
   doubts = schema.list(schema.object({ kind = text, seeds = integer, seed = integer, text = text,
@@ -184,6 +186,7 @@ local function add(self, more)
   self["checker-error"] = self["checker-error"] or more["checker-error"]
   self["no-checker"] = self["no-checker"] or more["no-checker"]
   self["compared-replicas"] = self["compared-replicas"] or more["compared-replicas"]
+  self.reached = blind_spots.add(self.reached, more.reached)
   if more.largest then
     local own = self.largest or more.largest
     self.largest = { nodes = math.max(own.nodes, more.largest.nodes),
@@ -256,7 +259,7 @@ function totals.add(self, seed, outcome, origin)
       and { nodes = outcome.nodes, operations = outcome.operations },
     ["longest-outage"] = verdict.valid == true and outcome.outage or nil,
     styles = { { name = origin.style, seeds = 1 } },
-    ["no-checker"] = outcome.has_no_checker,
+    ["no-checker"] = outcome.has_no_checker, reached = outcome.reached,
     ["compared-replicas"] = outcome.has_no_checker and outcome.has_compared_replicas,
     ["checker-error"] = outcome.checker_error
       and ("in seed %d, %s"):format(seed, outcome.checker_error),

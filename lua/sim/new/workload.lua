@@ -18,8 +18,8 @@ local workloads = require "sim.workloads"
 
 -- Each line is a request that clients send. Remove those that only peers send.
 --
--- A field with a type gets a few small values, and the values that earlier replies had under its
--- name. To choose the values yourself, list them, as in key = { "x", "y" }.
+-- A field with a type gets a few small values, and values from earlier replies. To choose the
+-- values yourself, list them, as in key = { "x", "y" }.
 local workload = workloads.from_fields {
 %s
 }

@@ -2,6 +2,7 @@
 --- next command. With --verbose, it also has the tables of sim.show.details.
 
 local accounts = require "sim.show.account"
+local blind_spots = require "sim.workloads.blind_spots"
 local convergence = require "sim.checkers.convergence"
 local details = require "sim.show.details"
 local effects = require "sim.nemesis.effects"
@@ -17,6 +18,7 @@ local next_step = require "sim.show.next_step"
 local pages = require "sim.show.page"
 local result = require "sim.show.result"
 local sorted = require "hearsay.sorted"
+local workloads = require "sim.workloads"
 
 ---@class sim.ScreenExtras what the command adds to the screen of a run
 ---@field challenge string? the name that --challenge gave
@@ -79,6 +81,9 @@ local function own_items(run, more)
   for _, note in ipairs(lists.append({ caveat }, run.leniencies or {})) do
     table.insert(items, items_of.new("condition", "Note", note))
   end
+  local blind = run.decision.valid ~= false
+    and blind_spots.describe(blind_spots.of(run, workloads.get(run.workload)))
+  lists.append(items, { blind and items_of.new("condition", "Blind spots", blind) or nil })
   if run.decision.mark == "VALID" and run.results.converged then
     table.insert(items,
       items_of.new("figure", "Converged", convergence.good(run.results.converged)))

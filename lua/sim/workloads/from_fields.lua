@@ -4,9 +4,17 @@
 --- `take` has returned. So the generator remembers the objects in recent replies. A request takes
 --- all the fields that it can from one such object, since values that came together usually belong
 --- together. The fields of the request that got the reply count as part of each of its objects.
+---
+--- A reply may have a value under another name, as `id` for `order_id`. So fewer requests take a
+--- value from a field with a related name, and a few take any string. A number needs a related
+--- name, since a timestamp in place of a count could keep a correct handler busy for ever.
+---
+--- Races need requests that meet. So with --contention, most seeds give one field a single value.
 
+local copy_of = require "sim.base.copy"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
+local reply_values = require "sim.workloads.reply_values"
 local sorted = require "hearsay.sorted"
 
 --- A type as in node.on, a list of values, or a function that draws a value.
@@ -22,9 +30,15 @@ local sorted = require "hearsay.sorted"
 ---@field object table
 ---@field request table the fields of the request that got the reply
 
-local REUSED = 0.75 -- the share of requests that take values from a reply, if any fits
+--- How well a field of a reply suits a field of a request.
+---@alias sim.FieldMatch "same name"|"related name"|"any name"
+
+-- For each kind of match, the share of the remaining requests that take such values, if any fit.
+---@type {match: sim.FieldMatch, share: number}[]
+local REUSED = { { match = "same name", share = 0.75 }, { match = "related name", share = 0.5 },
+  { match = "any name", share = 0.15 } }
 local FRESH = 0.2 -- the share of new values, without which a service runs out of unused names
-local REMEMBERED = 8 -- objects for each type of request
+local REMEMBERED = 8 -- objects for each type of request and kind of match
 
 ---@param name string
 ---@return fun(value: any): boolean
@@ -91,7 +105,7 @@ local function draw(field, random)
 end
 
 ---@param fields table<string, sim.FieldValues>
----@param heard sim.HeardObject[]
+---@param heard table<sim.FieldMatch, sim.HeardObject[]>
 ---@param random table
 ---@return table
 local function draw_request(fields, heard, random)
@@ -99,8 +113,11 @@ local function draw_request(fields, heard, random)
   for _, name in ipairs(sorted.keys(fields)) do
     request[name] = draw(fields[name], random)
   end
-  if heard[1] and random:unit() < REUSED then
-    local chosen = heard[random:upto(#heard)]
+  local reused = lists.find(REUSED, function(one)
+    return heard[one.match] and random:unit() < one.share
+  end)
+  if reused then
+    local chosen = heard[reused.match][random:upto(#heard[reused.match])]
     for _, source in ipairs({ chosen.request, chosen.object }) do
       for _, name in ipairs(fitting(fields, source)) do
         request[name] = source[name]
@@ -110,22 +127,55 @@ local function draw_request(fields, heard, random)
   return request
 end
 
--- Appends the objects in a value to a list. Of a long array, it takes only the end.
----@param objects table[]
----@param value any
----@return table[] objects
-local function add_objects(objects, value)
-  if json.is_array(value) then
-    for at = math.max(1, #value - REMEMBERED + 1), #value do
-      add_objects(objects, value[at])
-    end
-  elseif is_table(value) then
-    table.insert(objects, value)
-    for _, name in ipairs(sorted.keys(value)) do
-      add_objects(objects, value[name])
+-- Calls `remember` for each way in which a request can take values from an object in a reply.
+---@param fields table<string, sim.FieldValues>
+---@param object table
+---@param remember fun(match: sim.FieldMatch, object: table)
+local function find_matches(fields, object, remember)
+  if fitting(fields, object)[1] then
+    remember("same name", object)
+  end
+  for _, name in ipairs(sorted.keys(fields)) do
+    local field_type = type_of(fields[name])
+    for _, other in ipairs(field_type and object[name] == nil and sorted.keys(object) or {}) do
+      local value = object[other]
+      if not (other == "type" or fields[other] or is_table(value)) and field_type.has(value) then
+        if reply_values.are_related(name, other) then
+          remember("related name", { [name] = value })
+        elseif type(value) == "string" then
+          remember("any name", { [name] = value })
+        end
+      end
     end
   end
-  return objects
+end
+
+-- Returns the fields of the requests, with a single value for one of them. Only a field that
+-- several types of request share can be a key, unless there is no such field. Consecutive seeds
+-- choose each in turn, and then none.
+---@param requests table<string, table<string, sim.FieldValues>>
+---@param seed integer
+---@param random table
+---@return table<string, table<string, sim.FieldValues>>
+local function with_one_value(requests, seed, random)
+  local users = {} ---@type table<string, string[]> the types of request that have each field
+  for _, request in ipairs(sorted.keys(requests)) do
+    for name in pairs(requests[request]) do
+      lists.add(users, name, request)
+    end
+  end
+  local names = lists.filter(sorted.keys(users), function(name) return users[name][2] end)
+  names = names[1] and names or sorted.keys(users)
+  local name, narrowed, values = names[(seed - 1) % (#names + 1) + 1], copy_of(requests), {}
+  for _, request in ipairs(users[name] or {}) do
+    local field = requests[request][name]
+    local kind = type_of(field) or type(field) == "table" and json.encode(field, true) or field
+    values[kind] = values[kind] or { draw(field, random) }
+    if values[kind][1] ~= nil then
+      narrowed[request] = copy_of(requests[request], { [name] = values[kind] })
+    end
+  end
+  return narrowed
 end
 
 ---@param requests table<string, table<string, sim.FieldValues>>
@@ -134,19 +184,22 @@ end
 ---@return fun(op: sim.Operation) observe
 local function new_generator(requests, random)
   local names, deck = sorted.keys(requests), {}
-  local heard = {} ---@type table<string, sim.HeardObject[]> by the type of request that they fit
+  local heard = {} ---@type table<string, table<sim.FieldMatch, sim.HeardObject[]>> by request
+  for _, name in ipairs(names) do
+    heard[name] = {}
+  end
   local function generate()
     deck = deck[1] and deck or random:shuffle(lists.append(lists.append({}, names), names))
     local name = table.remove(deck)
-    return name, draw_request(requests[name], heard[name] or {}, random)
+    return name, draw_request(requests[name], heard[name], random)
   end
   local function observe(op)
-    for _, object in ipairs(requests[op.f] and add_objects({}, op.result) or {}) do
+    for _, found in ipairs(requests[op.f] and reply_values.objects(op.result) or {}) do
       for _, name in ipairs(names) do
-        if fitting(requests[name], object)[1] then
-          lists.add(heard, name, { object = object, request = op.value or {} })
-          heard[name] = lists.last(heard[name], REMEMBERED)
-        end
+        find_matches(requests[name], found, function(match, object)
+          lists.add(heard[name], match, { object = object, request = op.value or {} })
+          heard[name][match] = lists.last(heard[name][match], REMEMBERED)
+        end)
       end
     end
   end
@@ -202,9 +255,12 @@ return function(requests)
     error("workloads.from_fields: " .. mistake, 2)
   end
   local operations = {}
-  for name in pairs(requests) do
-    operations[name] = { perform = perform, may_block = true } -- its fields do not tell
+  for name, fields in pairs(requests) do -- the fields do not tell whether a request may block
+    operations[name] = { perform = perform, may_block = true, fields = fields }
   end
-  return { operations = operations, is_generated = true,
-    generator = function(_, random) return new_generator(requests, random) end }
+  local function generator(opts, random)
+    return new_generator(opts and opts.contention and with_one_value(requests, opts.seed, random)
+      or requests, random)
+  end
+  return { operations = operations, is_generated = true, generator = generator }
 end

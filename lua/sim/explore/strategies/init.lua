@@ -59,6 +59,7 @@
 ---@type sim.Strategy[]
 return {
   (require "sim.explore.strategies.survey"),
+  (require "sim.explore.strategies.contention"),
   (require "sim.explore.strategies.services"),
   (require "sim.explore.strategies.checklist"),
   (require "sim.explore.strategies.small"),

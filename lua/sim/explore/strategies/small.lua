@@ -1,6 +1,7 @@
 --- The strategy of short runs on a few nodes. It uses Maelstrom's network, and by default only its
 --- faults, so a failure is easy to read and can also happen under Maelstrom.
 
+local contention = require "sim.explore.strategies.contention"
 local mixes = require "sim.explore.mixes"
 local services = require "sim.explore.strategies.services"
 local slow = require "sim.explore.strategies.slow"
@@ -14,12 +15,12 @@ local SEEDS = { cheap = 24, moderate = 3, costly = 0 }
 return {
   name = "small runs",
   -- Subtract the first seeds of `slow timers` and `services`, and for a script those of
-  -- `variations`, so that they do not delay the rest of the search.
+  -- `contention` and `variations`, so that they do not delay the rest of the search.
   opening = function(plan, enabled)
     local count = SEEDS[plan.traits.cost]
     for _, strategy in ipairs(enabled) do
       if strategy == slow or strategy == services
-        or strategy == variations and plan.traits.cost == "cheap" then
+        or (strategy == contention or strategy == variations) and plan.traits.cost == "cheap" then
         count = count - strategy.opening(plan, enabled)
       end
     end

@@ -68,6 +68,19 @@ describe("a workload's model", function()
     assert.matches("INVALID.*has the same results", sim("check").out)
   end)
 
+  it("lets a search find the race at once, and show the test that both clients passed", function()
+    local found = results("explore --seeds 5" .. with()).failures[1]
+    assert.equal("contention", found.style)
+    assert.same({ 0, 3 }, { found.shrunk.faults, found.shrunk.operations })
+    local tests = 0
+    for _, event in ipairs(found.shrunk.story) do
+      for _, line in ipairs(event.lines or {}) do
+        tests = tests + (line.text:find("if used >= 2", 1, true) and 1 or 0)
+      end
+    end
+    assert.equal(3, tests)
+  end)
+
   it("passes the correct script, also if requests have unknown outcomes", function()
     local found = results("test" .. with() .. BUSY .. "bug=false --nemesis loss "
       .. "--nemesis-interval 0.1")

@@ -93,13 +93,13 @@ describe("a cut", function()
 end)
 
 describe("a search", function()
-  it("tries all four faults of a service in its first four seeds", function()
-    assert.same(ALL_PASSED, marks_of(results("explore signup.lua -w signups.lua --seeds 4")))
+  it("tries all four faults of a service right after the three seeds of contention", function()
+    assert.same(ALL_PASSED, marks_of(results("explore signup.lua -w signups.lua --seeds 7")))
   end)
 
   it("fits those faults into a short --time-limit", function()
     assert.same(ALL_PASSED,
-      marks_of(results("explore signup.lua -w signups.lua --seeds 4 --time-limit 10")))
+      marks_of(results("explore signup.lua -w signups.lua --seeds 7 --time-limit 10")))
   end)
 
   it("earns its ✔ in 30 seeds", function()
@@ -108,9 +108,9 @@ describe("a search", function()
   end)
 
   it("gives no ✔ before it has tried them all", function()
-    local out = sim("explore signup.lua -w signups.lua --seeds 3").out
+    local out = sim("explore signup.lua -w signups.lua --seeds 6").out
     assert.matches("\n ! WARNING [^\n]*could not try", out)
-    assert.equal("untried", marks_of(results("explore signup.lua -w signups.lua --seeds 3")).outage)
+    assert.equal("untried", marks_of(results("explore signup.lua -w signups.lua --seeds 6")).outage)
   end)
 
   it("has outages that outlast a long series of retries", function()
@@ -123,12 +123,12 @@ describe("a search", function()
   end)
 
   it("waits for a node that pauses for half an hour after a failed call", function()
-    local found = results("explore --seeds 4 " .. node_with([[
+    local found = results("explore --seeds 7 " .. node_with([[
       node.spawn(function()
         while not send(user) do node.sleep(1800) end
       end)
       return { type = "signup_ok" }]]))
-    assert.same({ 4, ALL_PASSED }, { found["valid-count"], marks_of(found) })
+    assert.same({ 7, ALL_PASSED }, { found["valid-count"], marks_of(found) })
   end)
 
   it("finds a definite error after calls that have only timed out", function()
@@ -137,16 +137,16 @@ describe("a search", function()
     local program = node_with([[
       for _ = 1, 4 do if send(user) then return { type = "signup_ok" } end end
       return nil, errors.new("abort", "no mail")]]):gsub("signups%.lua", checker)
-    assert.equal("failed", marks_of(results("explore --seeds 4 " .. program))["late message"])
+    assert.equal("failed", marks_of(results("explore --seeds 7 " .. program))["late message"])
   end)
 
   it("blames a lost reply in the column of lost replies alone", function()
-    local marks = marks_of(results("explore signup.lua key=false -w signups.lua --seeds 4"))
+    local marks = marks_of(results("explore signup.lua key=false -w signups.lua --seeds 7"))
     assert.same({ "passed", "failed" }, { marks["lost request"], marks["lost reply"] })
   end)
 
   it("leaves out the columns whose faults the user has excluded", function()
-    local marks = marks_of(results("explore signup.lua -w signups.lua --seeds 4 --without cut"))
+    local marks = marks_of(results("explore signup.lua -w signups.lua --seeds 7 --without cut"))
     assert.same({ "passed" }, { marks["lost reply"], marks.outage })
   end)
 
@@ -155,7 +155,7 @@ describe("a search", function()
       (sh:read("signups.lua"):gsub(' or count == 0 .-"ok"', "")))
     local program = node_with('return { type = "signup_ok" }'):gsub("signups%.lua", lenient)
     assert.matches("Not tried .* faults aimed at each call of mailer %(a short run",
-      shell.flat(sim("explore --seeds 2 " .. program).out))
+      shell.flat(sim("explore --seeds 5 " .. program).out))
   end)
 
   it("also disturbs a service that is called too rarely for calibration to notice", function()
@@ -164,7 +164,7 @@ describe("a search", function()
     local program = node_with([[
       if user:find("00$") then send(user) end
       return { type = "signup_ok" }]]):gsub("signups%.lua", rare)
-    assert.matches("00 got 0 mails", sim("explore --seeds 4 " .. program).out)
+    assert.matches("00 got 0 mails", sim("explore --seeds 7 " .. program).out)
   end)
 
   local CORRECT = {

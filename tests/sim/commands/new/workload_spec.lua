@@ -45,6 +45,72 @@ describe("a generated workload", function()
     assert.matches("faulty.lua:10: released", found.failures[1][KEY].headline)
   end)
 
+  local ORDERS = [[local orders, count = {}, 100
+    node.on("place", { item = "string" }, function()
+      count = count + 1
+      local id = %s
+      orders[id] = true
+      return { type = "place_ok", %s }
+    end)
+    node.on("cancel", { order_id = "string" }, function(msg)
+      assert(not orders[msg.body.order_id], "found the order")
+      return { type = "cancel_ok", found = false }
+    end)]]
+
+  it("tries the values that replies have under other names", function()
+    for at, field in ipairs({ "id = id", "order_ids = { id }", "receipt = id" }) do
+      local words = generate("orders" .. at, ORDERS:format('"order " .. count', field))
+      assert.matches("found the order",
+        verdict("test --no-report --node-count 1 " .. words).headline)
+    end
+  end)
+
+  it("says where it is blind, in one run and in a search", function()
+    local words = generate("blind", ORDERS:format("count", "id = id"))
+    for _, command in ipairs({ "test --no-report --time-limit 2 ", "explore --seeds 2 " }) do
+      assert.matches("Blind spots:? cancel.order_id never got a value from a reply, although "
+        .. 'replies have the field id; every cancel got {"found":false.-%. If .* list their values',
+        (sim(command .. words).out:gsub("%s+", " ")))
+    end
+  end)
+
+  it("says nothing of requests that have had several outcomes", function()
+    local words = generate("sighted", [[node.on("get", { id = "integer" }, function(msg)
+      return { type = "get_ok", id = msg.body.id }
+    end)]])
+    assert.not_matches("Blind", sim("test --no-report --time-limit 2 " .. words).out)
+  end)
+
+  it("gives each shared field a single value in some seed with contention", function()
+    local workload = require("sim.workloads").from_fields {
+      put = { user = "string", key = { 1, 2 }, note = "string" },
+      get = { user = "string", key = { 1, 2 } } }
+    local function narrowed(opts)
+      local draw = workload.generator(opts, require("hearsay.random").stream(1, "load"))
+      local _, first = draw()
+      local same = { user = true, key = true }
+      for _ = 1, 40 do
+        local _, request = draw()
+        same = { user = same.user and request.user == first.user or nil,
+          key = same.key and request.key == first.key or nil }
+      end
+      return same
+    end
+    assert.same({}, narrowed({ seed = 1 }))
+    for seed, same in ipairs({ { key = true }, { user = true }, {} }) do
+      assert.same(same, narrowed({ seed = seed, contention = 0.5 }))
+    end
+  end)
+
+  it("is not taken for the node, and neither is the node taken for it", function()
+    generate("swapped", 'node.on("ping", function() end)')
+    assert.matches("is a node's script. Name it first",
+      sim("test swapped_workload.lua -w swapped.lua").err)
+    assert.matches("its workload after %-w", sim("test swapped_workload.lua").err)
+    sh:write("plain.lua", "return { operations = {}, generator = function() end }")
+    assert.matches("this file after %-w", sim("test plain.lua").err)
+  end)
+
   it("says in a pass how little it has checked, until it gets a checker", function()
     local words, text = generate("correct", LOCKS:format(""))
     for _, command in ipairs({ "test --no-report --time-limit 2 ", "explore --seeds 30 " }) do
