@@ -23,7 +23,7 @@ local lists = require "sim.base.lists"
 local own_topology = require "sim.run.own_topology"
 local report = require "sim.report"
 local results = require "sim.run.results"
-local runner = require "sim.run.runner"
+local runs = require "sim.run"
 local system = require "sim.base.system"
 local unused = require "sim.options.unused"
 local verdicts = require "sim.show.verdict"
@@ -83,7 +83,7 @@ local function test(name, words)
   elseif opts and opts.test_count > 1 then
     message = NO_TEST_COUNT
   elseif opts then
-    run, message = runner.run(opts.run, { tells_late = true, on_start = function(world)
+    run, message = runs.make(opts.run, { tells_late = true, on_start = function(world)
       if opts.report then
         world:journal() -- turns it on
         show_progress(world, opts.run.time_limit)

@@ -6,7 +6,7 @@ local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local options = require "sim.options"
 local randoms = require "hearsay.random"
-local runner = require "sim.run.runner"
+local runs = require "sim.run"
 local schema = require "sim.base.schema"
 local services = require "sim.services"
 local sorted = require "hearsay.sorted"
@@ -31,7 +31,7 @@ local function run_of(workload)
   local words = ("challenges/%s.lua -w %s --node-count %d --concurrency 2n --rate 40 "
     .. "--time-limit 8"):format(SOLUTIONS[workload], workload, NODES[workload] or 1)
     .. (FAULTS[workload] or "")
-  local run = assert(runner.run(options.describe(lists.matches(words, "%S+")), function(world)
+  local run = assert(runs.make(options.describe(lists.matches(words, "%S+")), function(world)
     world:journal() -- turns it on
   end))
   local _ <close> = run.world

@@ -3,11 +3,11 @@
 local assert = require "luassert"
 local json = require "hearsay.json"
 local options = require "sim.options"
-local runner = require "sim.run.runner"
+local runs = require "sim.run"
 
 -- All that a run has shown. A journal cuts long segments unless the run is inspected.
 local function observe(opts, on_start)
-  local run = assert(runner.run(opts, function(world)
+  local run = assert(runs.make(opts, function(world)
     world:journal()
     on_start(world)
   end))

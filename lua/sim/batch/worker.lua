@@ -7,7 +7,7 @@ local failure = require "sim.base.failure"
 local json = require "hearsay.json"
 local machine = require "hearsay.machine"
 local options = require "sim.options"
-local runner = require "sim.run.runner"
+local runs = require "sim.run"
 
 --- A module that says what a batch wants from its runs.
 ---@class sim.Task
@@ -40,7 +40,7 @@ end
 -- Runs a test, and closes its world, since the next run may need its programs.
 local function run_once(task, describe, number, data)
   local run, message, status = failure.catch(function()
-    return failure.need(runner.run(describe(number),
+    return failure.need(runs.make(describe(number),
       { on_start = task.on_start, without_spread = task.without_spread, tells_late = true }))
   end)
   local _ <close> = run and run.world
@@ -60,7 +60,7 @@ end
 -- @treturn function from a number to JSON: the outcome, with `command` and `interrupted`; or
 --   `problem`, why it could not run, with the exit `status`
 return function(argument)
-  local job, runs, seconds = json.decode(argument), 0, 0
+  local job, count, seconds = json.decode(argument), 0, 0
   local task = require(job.task)
   local describe = describer(job, task)
   build.built = job.built
@@ -68,13 +68,13 @@ return function(argument)
   return function(number)
     collectgarbage() -- cheapest between runs, when little is alive
     local start = machine.now()
-    local mean = seconds / math.max(runs, 1)
+    local mean = seconds / math.max(count, 1)
     local allowed = job.min_seconds and math.max(job.min_seconds, SLOWER * mean)
     local deadline = allowed and math.min(job.deadline, start + allowed) or job.deadline
     machine.deadline(number == job.first and job.first_grace and job.deadline + job.first_grace
       or deadline)
     local outcome, run = run_once(task, describe, number, job.data)
-    runs, seconds = runs + 1, seconds + machine.now() - start
+    count, seconds = count + 1, seconds + machine.now() - start
     if run and task.review then
       machine.deadline(job.deadline)
       outcome = task.review(run, outcome)

@@ -23,7 +23,7 @@ local own_topology = require "sim.run.own_topology"
 local policy = require "sim.verdict.policy"
 local replicas = require "sim.run.recovery.replicas"
 local probe_script = require "sim.program.probe"
-local runner = require "sim.run.runner"
+local runs = require "sim.run"
 local sample = require "sim.calibration.sample"
 local scales = require "sim.calibration.scales"
 local services = require "sim.calibration.services"
@@ -73,7 +73,7 @@ local function run_plain(opts, changes, args, tick)
     keep_ticking(world, tick)
     seen = traffic.watch(world, opts.nodes)
   end
-  local run = failure.need(runner.run(description.vary(opts, all),
+  local run = failure.need(runs.make(description.vary(opts, all),
     { on_start = watch, without_spread = not opts.given.topology }))
   return run, assert(seen)
 end
@@ -246,7 +246,7 @@ local function measure_callers(opts, role, found, tick)
       segments = timeouts.watch(world, role)
       world:after(0, function() get_run().timeout = timeouts.PATIENCE end)
     end
-    local run = runner.run(description.vary(opts, plain_with(changes)),
+    local run = runs.make(description.vary(opts, plain_with(changes)),
       { on_start = watch, without_spread = true, without_second_chance = true })
     local _ <close> = run and run.world
     scales.add(found.scales, run and run.workers[1] and timers.of(run) or {})

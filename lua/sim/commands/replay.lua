@@ -21,7 +21,7 @@ local provenance = require "sim.run.provenance"
 local reads = require "sim.base.reads"
 local recording = require "sim.run.recording"
 local reloads = require "sim.diagnosis.reloads"
-local runner = require "sim.run.runner"
+local runs = require "sim.run"
 local stale = require "sim.services.stale"
 local story = require "sim.show.story"
 local summary = require "sim.dump.summary"
@@ -285,7 +285,7 @@ function replay.main(opts)
   end
   failure.need(not opts.steps or recording.has_scripts(opts.run),
     "--steps: only for Lua scripts in the simulator", failure.BAD_OPTIONS)
-  local run = failure.need(runner.run(opts.run, { tells_late = true, on_start = function(world)
+  local run = failure.need(runs.make(opts.run, { tells_late = true, on_start = function(world)
     world:journal() -- turns it on
   end }))
   local is_interrupted = run.interrupted

@@ -19,7 +19,7 @@ local printer = require "sim.options.printer"
 local progress = require "sim.base.progress"
 local result = require "sim.show.result"
 local results = require "sim.run.results"
-local runner = require "sim.run.runner"
+local runs = require "sim.run"
 local shrinker = require "sim.shrink"
 local shrunk = require "sim.show.shrunk"
 local terminal = require "cli.terminal"
@@ -65,7 +65,7 @@ end
 -- A run may pass only because its faults were idle, or because it had too little to judge.
 -- Returns the exit status.
 local function print_verdict(opts)
-  local run = failure.need(runner.run(opts.run, { tells_late = true }))
+  local run = failure.need(runs.make(opts.run, { tells_late = true }))
   local _ <close> = run.world
   run = results.for_challenge(follow_up.of(run), opts.challenge)
   local account, page = accounts.of(run), pages.new(terminal.style(opts))

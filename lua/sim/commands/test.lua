@@ -27,7 +27,7 @@ local program = require "cli.program"
 local progress = require "sim.base.progress"
 local result = require "sim.show.result"
 local results = require "sim.run.results"
-local runner = require "sim.run.runner"
+local runs = require "sim.run"
 local stage = require "sim.run.stage"
 local screen = require "sim.show.screen"
 local store = require "sim.store"
@@ -122,7 +122,7 @@ local function run_with_progress(opts, line)
     end
     step()
   end
-  local run, message = runner.run(opts, { on_start = on_start, tells_late = true })
+  local run, message = runs.make(opts, { on_start = on_start, tells_late = true })
   return run or failure.raise(load_error(message, opts, line.challenge, terminal.style(line)))
 end
 

@@ -23,7 +23,7 @@ local options = require "sim.options"
 local pages = require "sim.show.page"
 local printer = require "sim.options.printer"
 local results = require "sim.run.results"
-local runner = require "sim.run.runner"
+local runs = require "sim.run"
 local saves = require "sim.run.saves"
 local spec_runs = require "sim.run.spec_runs"
 local system = require "sim.base.system"
@@ -88,7 +88,7 @@ local function make_run(opts)
   if resolved.engine.server then -- its file may name other files now
     saves.follow(resolved)
   end
-  local run = failure.need(runner.run(resolved, { tells_late = true, on_start = function(world)
+  local run = failure.need(runs.make(resolved, { tells_late = true, on_start = function(world)
     world:journal() -- turns it on, for the page and for the way of a lost value
   end }))
   return results.for_challenge(follow_up.of(run), opts.challenge)

@@ -7,7 +7,7 @@ local failure = require "sim.base.failure"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local pcap = require "sim.dump.pcap"
-local reruns = require "sim.run.reruns"
+local runs = require "sim.run"
 local system = require "sim.base.system"
 
 ---@class sim.Dump
@@ -127,7 +127,7 @@ function dump.make(first, folder, until_us, ids)
     end
   end
   self:make_folders(ids)
-  local run = failure.need(reruns.open(first, { on_start = function(world)
+  local run = failure.need(runs.reopen(first, { on_start = function(world)
     world:journal() -- turns it on
     world:inspect()
     if until_us then -- Dump as the first event of the next microsecond, when no program is running.

@@ -89,7 +89,7 @@ local function yield_to_user(changes, opts, plan, strategy)
   changes["node-count"] = changes["node-count"] and plans.node_count(plan, changes["node-count"])
 end
 
--- Whether the runs wait as long as their nodes need, see sim.run.settling.own_workload.
+-- Whether the runs wait as long as their nodes need, see sim.run.ending.own_workload.
 ---@param opts sim.Description
 ---@return boolean
 local function waits_by_itself(opts)

@@ -18,7 +18,7 @@ local policy = require "sim.verdict.policy"
 local printer = require "sim.options.printer"
 local provenance = require "sim.run.provenance"
 local repetition = require "sim.run.repetition"
-local reruns = require "sim.run.reruns"
+local runs = require "sim.run"
 local scales = require "sim.calibration.scales"
 local timeline = require "sim.record.timeline"
 local unused = require "sim.options.unused"
@@ -168,7 +168,7 @@ end
 ---@param decision sim.Decision
 ---@return sim.Run?
 local function same_without_faults(run, decision)
-  local fault_free = reruns.run(run, { without_faults = true })
+  local fault_free = runs.again(run, { without_faults = true })
   local other = fault_free and decision_of(fault_free)
   return other and other.mark == decision.mark and other.cause.code == decision.cause.code
     and fault_free or nil

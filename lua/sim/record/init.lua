@@ -17,7 +17,7 @@ local FACTS = {
   "opts", "layout", "workload", "rules", "workload_opts", "script", "command", "policy", "timeout",
   "world", "cluster", "workers", "client_of", "programs",
   "history", "events", "incidents", "faults", "fault_origins", "problems", "warnings", "broken",
-  "has_compared_replicas",
+  "rounds", "late_pass", "settling_seconds", "has_compared_replicas",
   "has_recovered", "has_no_read_back", "contents", "census", "views", "reloads", "leniencies",
   "start_us", "duration_us", "counts", "journal", "drops", "fingerprint", "waited", "dead_tasks",
   "spread", "picture", "measures", "measure_pictures", "groups", "pending", "services",
@@ -42,11 +42,12 @@ end
 
 --- Returns the record of a run that has ended. It shares most of the run's lists.
 ---@param driver sim.Driver
+---@param found table? the facts that the end of the run has found, see sim.run.ending
 ---@return sim.Run
-function record.freeze(driver)
+function record.freeze(driver, found)
   local facts = {}
   for _, name in ipairs(FACTS) do
-    facts[name] = driver[name]
+    facts[name] = driver[name] or found and found[name]
   end
   facts.history = frozen.new(driver.history)
   facts.warnings = lists.append(json.array(), driver.warnings)

@@ -1,5 +1,5 @@
 --- Defines the results of giving a failed run more time, which shows whether the nodes were merely
---- slow. sim.run.settling lets a run go on, and sim.run.follow_up repeats it with longer limits.
+--- slow. sim.run.ending lets a run go on, and sim.run.follow_up repeats it with longer limits.
 
 local schema = require "sim.base.schema"
 local timeline = require "sim.record.timeline"
@@ -67,6 +67,21 @@ timing.wait_schema = schema.object({}, { options = schema.map(number), unreached
 
 timing.slow_reply_schema = schema.object({ f = text, node = text, invoke_us = schema.integer,
   seconds = number, timeout = number, cured = CURED }, nil, any)
+
+--- Returns the whole seconds from the end of the load until a time.
+---@param run sim.Run
+---@param time_us integer the time since the load began
+---@return integer
+function timing.after_load(run, time_us)
+  return math.max(0, math.floor(time_us / 1e6 - run.opts.time_limit + 0.5))
+end
+
+--- Returns how long a check after the load may take: a minute, unless --recovery grants more.
+---@param run sim.Run
+---@return number seconds
+function timing.grace(run)
+  return math.max(run.opts.recovery or 0, MINUTE)
+end
 
 --- Returns the longest period in which effective faults lasted without a gap.
 ---@param run sim.Run

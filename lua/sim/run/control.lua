@@ -12,6 +12,7 @@ local sources = require "sim.nemesis.sources"
 ---@field private opts sim.Description
 ---@field private steps sim.ControlSteps
 ---@field private run sim.Driver?
+---@field private serving string[]? its nodes that have answered every probe
 ---@field private ending string? the reason why the control ended early
 local Control = {}
 Control.__index = Control
@@ -19,7 +20,8 @@ Control.__index = Control
 --- The runner's functions for executing a control run. Both may raise a failure.
 ---@class sim.ControlSteps
 ---@field start fun(opts: sim.Description): sim.Driver creates the world and the nodes
----@field drive fun(run: sim.Driver) runs the load and the recovery checks
+---@field drive fun(run: sim.Driver): string[]? runs the load and the recovery checks, and returns
+---   the nodes that serve
 
 local control = {}
 
@@ -42,7 +44,7 @@ end
 
 --- Calls `fn` with the control run. The first call executes the control's load and recovery checks.
 ---@generic T
----@param fn fun(run: sim.Driver): T
+---@param fn fun(run: sim.Driver, serving: string[]): T
 ---@return T? # the result of `fn`; nil if the control has ended early, as when a node died
 function Control:try(fn)
   if self.ending then
@@ -51,9 +53,9 @@ function Control:try(fn)
   local result, why = failure.catch(function()
     if not self.run then
       self.run = self.steps.start(control.describe(self.opts))
-      self.steps.drive(self.run)
+      self.serving = self.steps.drive(self.run)
     end
-    return fn(self.run)
+    return fn(self.run, self.serving or {})
   end)
   self.ending = why
   self.is_interrupted = why and self.run and select(2, self.run.world:ending()) or nil

@@ -1,7 +1,7 @@
 --- Repeats a run while recording its messages and the lines that its scripts execute.
 
 local lists = require "sim.base.lists"
-local reruns = require "sim.run.reruns"
+local runs = require "sim.run"
 
 local recording = {}
 
@@ -23,7 +23,7 @@ end
 ---@return string? why # the reason why it could not run
 function recording.repeat_run(first, effort)
   local function record(has_lines)
-    return reruns.open(first, {
+    return runs.reopen(first, {
       on_world = function(world) world:record_steps(has_lines, effort or 1) end,
       on_start = function(world) world:journal() end }) -- the first call enables the journal
   end

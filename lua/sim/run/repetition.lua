@@ -3,7 +3,7 @@
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
-local reruns = require "sim.run.reruns"
+local runs = require "sim.run"
 local value = require "sim.base.value"
 
 local BEFORE, WIDTH = 30, 90 -- bytes shown before the first difference, and in all
@@ -92,7 +92,7 @@ function repetition.check(run)
   if not repetition.needs_check(run.opts) then
     return nil, true
   end
-  local again = reruns.run(run, { on_start = repetition.record })
+  local again = runs.again(run, { on_start = repetition.record })
   if not again then
     return nil, false
   end

@@ -73,7 +73,7 @@ end
 --- for its checker, the operation is added to it.
 ---@param run sim.Driver
 ---@param client table see sim.run.client
----@param op {f: string, value: any, node: string, final: true?}
+---@param op {f: string, value: any, node: string}
 ---@param process table the state of the client, see sim.workloads
 ---@param done fun(result: any, err: table?)
 function requests.perform(run, client, op, process, done)

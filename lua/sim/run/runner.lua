@@ -1,5 +1,5 @@
---- Runs a test: starts a cluster, runs a workload on it while the nemesis causes faults, waits
--- until the cluster has recovered, and returns what happened.
+--- Runs a test: starts a cluster, runs a workload on it while the nemesis causes faults, ends
+-- the run (sim.run.ending), and returns what happened. Commands call it through sim.run.
 --
 -- Worker i sends its operations to node i mod n, one at a time. Each purpose has its own random
 -- stream, so adding a fault does not change the load.
@@ -9,26 +9,22 @@ local census = require "sim.run.census"
 local clusters = require "sim.run.cluster"
 local controls = require "sim.run.control"
 local data_folder = require "sim.run.data_folder"
-local decide = require "sim.verdict.decide"
 local declared = require "sim.services.declared"
 local description = require "sim.options.description"
 local diagnosis = require "sim.diagnosis"
+local ending = require "sim.run.ending"
 local generated_load = require "sim.run.load.generated"
 local driver = require "sim.run.driver"
-local due_times = require "sim.run.settling.due_times"
 local exit_warnings = require "sim.run.exit_warnings"
 local extension = require "sim.base.extension"
 local failure = require "sim.base.failure"
 local from = require "sim.options.from"
 local groups = require "sim.options.groups"
+local judge = require "sim.run.ending.verdict"
 local leniencies = require "sim.run.leniencies"
-local finding = require "sim.verdict.finding"
 local incidents = require "sim.record.incidents"
 local json = require "hearsay.json"
-local overwrites = require "sim.services.overwrites"
 local topology_setup = require "sim.run.topology_setup"
-local late_pass = require "sim.run.settling.late_pass"
-local late_values = require "sim.run.settling.late_values"
 local leader = require "sim.nemesis.leader"
 local limits = require "sim.options.limits"
 local lists = require "sim.base.lists"
@@ -38,22 +34,14 @@ local mistakes = require "sim.workloads.mistakes"
 local nemeses = require "sim.nemesis"
 local options = require "sim.options"
 local own_topology = require "sim.run.own_topology"
-local own_workload = require "sim.run.settling.own_workload"
-local pending = require "sim.diagnosis.pending"
 local policy = require "sim.verdict.policy"
 local printer = require "sim.options.printer"
 local provenance = require "sim.run.provenance"
-local records = require "sim.record"
 local replicas = require "sim.run.recovery.replicas"
-local results = require "sim.run.results"
 local run_load = require "sim.run.load"
-local recovery = require "sim.run.recovery"
 local scripts = require "sim.options.scripts"
 local sorted = require "hearsay.sorted"
-local stale = require "sim.services.stale"
-local timers = require "sim.run.recovery.timers"
 local warnings = require "sim.base.warnings"
-local witness = require "sim.diagnosis.witness"
 local workloads = require "sim.workloads"
 
 local OPERATION_TIMEOUT = 5 -- seconds
@@ -63,7 +51,6 @@ local SETUP_TIMEOUT = 5 -- seconds
 -- these change latencies and messages per operation.
 local STARTING_ALL = 0.25 -- at most, to start all nodes
 local PREPARING = 0.1 -- from the setup to the first operation
-local SAVING = 0.5 -- from the last operation until it stops the nodes
 
 -- Starts the nodes and their clients.
 local function set_up(run)
@@ -85,16 +72,8 @@ local function set_up(run)
   run:wait(PREPARING + (opts.warm_up or 0))
 end
 
---- Runs a phase, and returns why the cluster has failed in it. A mistake in the user's workload is
---- no such failure, and ends the command.
-local function why_failed(phase, ...)
-  local _, message, status = failure.catch(phase, ...)
-  failure.need(status ~= failure.BAD_OPTIONS, message, status)
-  return message
-end
-
 -- Makes the history: the load under faults, and the operations that follow it.
-local function make_history(run)
+local function make_history(run, how, found)
   local opts = run.opts
   set_up(run)
   run.start_us, run.has_begun = run.world:now_us(), true
@@ -102,40 +81,30 @@ local function make_history(run)
   local nemesis = nemeses.start(opts.engine.target(run.cluster), opts, run.layout.faults)
   run.faults, run.fault_origins = nemesis.windows, nemesis.origins
   local stop_census = census.start(run)
-  local message = why_failed(run_load, run, nemesis)
+  local message = run:try(run_load, nemesis)
   nemesis.stop()
   if nemesis.deployment then
-    message = message or why_failed(nemesis.deployment.complete, nemesis.deployment, run)
+    message = message or run:try(function() nemesis.deployment:complete(run) end)
     nemesis.deployment:stop()
   end
   for _, path in ipairs(sorted.keys(nemesis.mistakes)) do
     warnings.add(run.warnings, "fault mistakes", path, nil, nemesis.mistakes[path])
   end
   failure.need(not message, message)
-  recovery.run(run, "history")
-  if opts.quiet_time and not run.rules.final then
-    run:wait(opts.quiet_time)
-  end
-  run.pending = pending.read(run)
-  stop_census()
-  run.duration_us = run:time_us()
-  run:wait(SAVING)
-  own_workload.settle(run)
-  late_pass.review(run)
+  ending.complete_history(run, how, found, stop_census)
 end
 
--- Takes a run through all its phases, or up to the failure that ends it.
-local function drive(run)
-  local world = run.world
+-- Takes a run through all its phases, or up to the failure that ends it. Returns what its end
+-- has found.
+local function drive(run, how)
+  local world, found = run.world, {}
   topology_setup.start(run)
-  local message = why_failed(make_history, run)
-  run.counts, run.duration_us = run:count_messages(), run.duration_us or run:time_us()
+  local message = run:try(make_history, how, found)
+  run.counts, run.duration_us = run:count_messages(), found.duration_us or run:time_us()
   run.services = declared.snapshot(run.cluster)
   topology_setup.finish(run) -- like the counts, its figures leave out the operations that follow
   local control <close> = run.control
-  if not message then
-    message = why_failed(recovery.run, run, "probes")
-  end
+  message = message or run:try(ending.check_nodes, how, found)
   run.interrupted = message and select(2, world:ending()) or control and control.is_interrupted
   diagnosis.conclude(run, message)
   run.cluster:take_notes(run.opts.nodes)
@@ -144,24 +113,7 @@ local function drive(run)
   run.journal, run.drops = world:journal(), world:drops()
   run.fingerprint = run.opts.engine.is_virtual and world:fingerprint() or nil
   run.programs = provenance.programs(run)
-end
-
--- Returns the record of a run, with its findings and results.
-local function judge(run, checked)
-  local record = records.freeze(run)
-  record.wait, record.settling_seconds = run.settled, run.settling_seconds
-  record.was_hurried = run.was_hurried
-  record.results, record.details = results.build(record, checked)
-  return record
-end
-
--- Judges a run once more with its probes. They stay in its history if they show a wrong value.
-local function judge_probes(run, record)
-  local probed = judge(setmetatable({ duration_us = run:time_us(),
-    history = lists.append(lists.append({}, run.history), run.probes) }, { __index = run }))
-  local is_wrong = finding.has(probed.decision.cause, "wrong result")
-  record.judged_probes = run.probes
-  return (is_wrong or probed.interrupted) and probed or record
+  return found
 end
 
 -- Returns the name of the workload, or nil and a message.
@@ -270,40 +222,24 @@ local function new_control(run, folder)
       return calm
     end,
     drive = function(calm)
+      local found = {}
       topology_setup.start(calm)
-      make_history(calm)
-      recovery.run(calm, "probes")
+      make_history(calm, {}, found)
+      ending.check_nodes(calm, {}, found)
+      return found.serving
     end,
   })
-end
-
--- The kinds of operations that never succeeded, if that is the worst about a judged run.
-local function kinds_without_success(record)
-  local cause = decide(record.findings, policy.of(record, "strict")).cause
-  if cause and cause.code == "no success" then
-    return lists.map(finding.all(record.findings, cause.code), function(found)
-      return found.location
-    end)
-  end
-end
-
-local function logs_of(run)
-  local servers, logs = run.cluster.servers, {}
-  for _, id in ipairs(lists.append({ servers and servers.client_host or nil }, run.opts.nodes)) do
-    logs[id] = run.world:log(id)
-  end
-  return logs
 end
 
 local runner = {}
 
 --- Runs one test and judges it.
 -- @tparam table opts its description, with the program: see sim.options
--- @tparam[opt] table|function how see sim.RunHow in sim/run/types.lua; a function is its `on_start`
+-- @tparam[opt] table how see sim.RunHow in sim/run/types.lua
 -- @treturn[1] table the frozen record of the run, see sim/run/types.lua
 -- @treturn[2] nil, and why it could not run
 function runner.run(opts, how)
-  how = type(how) == "function" and { on_start = how } or how or {}
+  how = how or {}
   extension.begin_run()
   local layout, wrong = failure.catch(options.check, opts)
   if not layout then
@@ -344,13 +280,12 @@ function runner.run(opts, how)
   end
   run = new_driver(opts, name, rules, layout, cluster, log)
   own_topology.check_file(run, asked)
-  run.without_spread, run.max_wait = how.without_spread, how.max_wait
-  run.reads_once = how.reads_once
+  run.without_spread = how.without_spread
   if cluster.servers or opts.recovery and opts.engine.is_virtual then
     run.control = new_control(run, folder)
   end
   run.probes = cluster.servers and opts.recovery and rules.checks_probes and {} or nil
-  drive(run)
+  local found = drive(run, how)
   local of_workload = lists.append(mistakes.of(rules), mistakes.take_unsent(rules))
   for _, mistake in ipairs(lists.append(of_workload, { mistakes.of_empty_history(run) })) do
     warnings.add(run.warnings, "workload mistakes", name, nil, mistake)
@@ -360,29 +295,7 @@ function runner.run(opts, how)
     local _ <close> = world
     return nil, lack
   end
-  local record = judge(run, run.checked)
-  local kinds = (opts.load or opts.operations) and not how.without_second_chance
-    and kinds_without_success(record)
-  if kinds then
-    run.kinds_without_success = kinds
-    why_failed(recovery.run, run, "judged")
-    record = judge(run)
-  end
-  if run.has_whole_probes and record.decision.checker_valid ~= false
-    and not record.interrupted then
-    record = judge_probes(run, record)
-  end
-  record.overwrites = overwrites.blame(cluster.overwrites, record, witness.operations)
-  record.stale_reads = stale.blame(cluster.stale_answers or {}, record)
-  record.logs = logs_of(run)
-  if opts.engine.is_virtual and (record.findings[1] or run.round) then -- see sim.run.follow_up
-    record.timers, record.turns, record.work = timers.of(run), timers.turns(run), world:work()
-    if how.tells_late and not opts.recovery then
-      late_values.after_verdict(run, record)
-    end
-    record.lateness = run.lateness
-    record = due_times.review(run, record)
-  end
+  local record = judge(run, how, found)
   local mistake = cluster.servers and cluster.servers:review(record)
   if mistake then
     local _ <close> = world

@@ -13,7 +13,7 @@ local groups = require "sim.options.groups"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local program = require "cli.program"
-local runner = require "sim.run.runner"
+local runs = require "sim.run"
 local scripts = require "sim.options.scripts"
 local workload_of = require "sim.options.workload_of"
 local workloads = require "sim.workloads"
@@ -44,7 +44,7 @@ end
 ---@param run sim.Description
 ---@return string?
 local function links_of(run)
-  local made = runner.run(description.vary(description.only(run, KEPT), TRIAL))
+  local made = runs.make(description.vary(description.only(run, KEPT), TRIAL))
   local _ <close> = made and made.world
   local links = made and made.history[1] and made.picture and made.picture.links
   return links and json.encode(links) or nil

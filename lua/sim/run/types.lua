@@ -1,7 +1,7 @@
 ---@meta
 --- The types that describe a run, for all code that judges, shows or stores runs.
 
---- The hooks and settings that a caller passes to sim.run.runner, beside the run's description.
+--- The hooks and settings that a caller passes to sim.run, beside the run's description.
 ---@class sim.RunHow
 ---@field on_world? fun(world: table) a hook that runs before any node is loaded
 ---@field on_start? fun(world: table, opts: sim.Description, get_run: fun(): sim.Driver) a hook that
@@ -12,6 +12,8 @@
 ---@field max_wait integer? the seconds after which a checker has the last word, although the
 ---   outcome may still change
 ---@field reads_once boolean? true if the final reads are not repeated while they lack values
+---@field loss sim.LongerWait? the proof that values were lost although repeated reads show them.
+---   The reads that lacked them then count
 ---@field tells_late boolean? true to wait for missing values after the verdict, so that
 ---   sim.run.follow_up can tell late from lost. A run with --recovery always waits for them
 
@@ -131,6 +133,8 @@
 ---@field pending sim.Pending[]? the timers and blocked handlers of scripts, at the final read or
 ---   after a long wait for --recovery
 ---@field was_hurried boolean? whether `max_wait` of sim.RunHow has ended a wait
+---@field rounds sim.EndRound[] each look at the nodes after the load; a stored run has none
+---@field late_pass sim.LateArrival? set if the final reads have passed only when they were repeated
 ---@field settling_seconds integer? how long the outcome of a user's workload changed in its wait
 ---@field wait sim.LongerWait? the outcome of giving the nodes more time
 ---@field was_judged_undisturbed boolean? true if Ctrl-C had not come when the wait after the

@@ -13,7 +13,7 @@ local follow_up = require "sim.run.follow_up"
 local format = require "sim.base.format"
 local interrupts = require "sim.base.interrupts"
 local json = require "hearsay.json"
-local lacks = require "sim.run.settling.lacks"
+local lacks = require "sim.run.ending.lacks"
 local lists = require "sim.base.lists"
 local logs = require "sim.show.story.logs"
 local machine = require "hearsay.machine"
@@ -25,10 +25,9 @@ local recording = require "sim.run.recording"
 local records = require "sim.record"
 local reloads = require "sim.diagnosis.reloads"
 local repetition = require "sim.run.repetition"
-local reruns = require "sim.run.reruns"
 local results = require "sim.run.results"
 local run_passes = require "sim.shrink.passes"
-local runner = require "sim.run.runner"
+local runs = require "sim.run"
 local scenario = require "sim.shrink.scenario"
 local story = require "sim.show.story"
 local timeline = require "sim.record.timeline"
@@ -115,7 +114,7 @@ end
 local function passing_run(trials)
   local variant, condition = harmless_variant(trials)
   local run = variant and not interrupts.is_pending()
-    and runner.run(scenario.describe(variant), keep_journal)
+    and runs.make(scenario.describe(variant), keep_journal)
   local _ <close> = run and run.world or nil
   if run and not run.interrupted and not trials:shows_bug(run) then
     return { run = run, condition = condition, log = run.opts.engine.server and logs.read(run) }
@@ -128,7 +127,7 @@ local function fails_without_reloads(trials)
     return true
   end
   local run = not interrupts.is_pending()
-    and reruns.run(trials.run, { changes = { skips_reloads = true } })
+    and runs.again(trials.run, { changes = { skips_reloads = true } })
   return run and trials:shows_bug(run)
 end
 
@@ -136,7 +135,7 @@ end
 -- wait for them, so this needs one more run.
 local function followed_up(run)
   local may_be_late = lacks.values(run, lists.find(run.findings, lacks.may_be))
-  local waiting = may_be_late and not run.opts.recovery and reruns.run(run, { tells_late = true })
+  local waiting = may_be_late and not run.opts.recovery and runs.again(run, { tells_late = true })
   return follow_up.of(waiting and records.extend(run, { lateness = waiting.lateness }) or run)
 end
 

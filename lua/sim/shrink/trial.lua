@@ -4,7 +4,7 @@ local decide = require "sim.verdict.decide"
 local finding = require "sim.verdict.finding"
 local policy = require "sim.verdict.policy"
 local repetition = require "sim.run.repetition"
-local runner = require "sim.run.runner"
+local runs = require "sim.run"
 
 ---@class sim.Trial
 ---@field run sim.Run? the finished run, whose world is closed; nil if it could not run
@@ -39,7 +39,7 @@ end
 ---@param max_wait integer? see sim.RunHow
 ---@return sim.Trial
 function trial.run(opts, needs_success, max_wait)
-  local run, problem = runner.run(opts, { on_start = repetition.record,
+  local run, problem = runs.make(opts, { on_start = repetition.record,
     without_second_chance = not needs_success, max_wait = max_wait })
   local _ <close> = run and run.world
   if not run or finding.first({ run.decision.cause }, "cannot judge") then

@@ -7,7 +7,7 @@ local description = require "sim.options.description"
 local verdicts = require "sim.show.verdict"
 local json = require "hearsay.json"
 local options = require "sim.options"
-local runner = require "sim.run.runner"
+local runs = require "sim.run"
 
 local opts = options.describe(arg[1]:find("%.lua$") and { table.unpack(arg) } or { "-w",
   "broadcast", "--node-count", "5", "--time-limit", "10", "--rate", "50", arg[1], "--bin", arg[2] })
@@ -22,7 +22,7 @@ end
 
 local figures = {}
 do
-  local run = assert(runner.run(opts))
+  local run = assert(runs.make(opts))
   local _ <close> = run.world -- the supervisors write their profiles when it closes
   assert(run.results["valid?"] == true, arg[2] .. ": " .. verdicts.line(verdicts.of(run))
     .. (run.problems[1] and ": " .. run.problems[1].text or ""))

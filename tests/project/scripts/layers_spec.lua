@@ -10,7 +10,7 @@ describe("scripts/lint/lua-layers", function()
     assert.equal("", sh:run("scripts/lint/lua-layers").out)
   end)
 
-  it("finds requires that point upward, unknown layers and new folders", function()
+  it("finds requires that point upward, unknown layers, new folders and cycles", function()
     sh:run("mkdir -p lua/sim/base lua/sim/run lua/sim/extra lua/hearsay lua/cli", here)
     sh:write("lua/sim/base/a.lua", 'local b = require "sim.base.b", require("sim.run.b")\n')
     sh:write("lua/sim/run/b.lua", 'require "sim.base.a"\nrequire "sim.lists"\n')
@@ -23,6 +23,8 @@ describe("scripts/lint/lua-layers", function()
       "lua/sim/base/a.lua:1: sim.base must not require sim.run, which is above it",
       "lua/sim/extra/c.lua: lua/sim/extra is not in the list of layers",
       "lua/sim/run/b.lua:2: sim.lists is not a layer",
+      "these modules require each other in a circle:",
+      "  lua/sim/base/a.lua:1: requires sim.run.b", "  lua/sim/run/b.lua:1: requires sim.base.a",
     }, shell.lines(sh:run(shell.quote(sh.root) .. "/scripts/lint/lua-layers", here).out))
   end)
 end)

@@ -5,7 +5,7 @@ local bench = dofile("tests/helpers/bench.lua")
 local breakdown = require "sim.show.breakdown"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
-local runner = require "sim.run.runner"
+local runs = require "sim.run"
 
 local PROGRAMS = { "challenges/broadcast_3b.lua", "challenges/broadcast_3c.lua",
   "challenges/broadcast_3d.lua", "challenges/broadcast_3e.lua topology=ring",
@@ -144,7 +144,7 @@ describe("measuring", function()
   it("does not change a run", function()
     local faults = "--nemesis partition,hold,pause"
     local run = bench.run("challenges/broadcast_3e.lua", options(1, faults))
-    local unmeasured = assert(runner.run(run.opts, { without_spread = true }))
+    local unmeasured = assert(runs.make(run.opts, { without_spread = true }))
     assert.same({ run.fingerprint }, { unmeasured.fingerprint, unmeasured.spread })
   end)
 end)

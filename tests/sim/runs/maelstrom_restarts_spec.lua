@@ -4,7 +4,7 @@ local clusters = require "sim.run.cluster"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local options = require "sim.options"
-local runner = require "sim.run.runner"
+local runs = require "sim.run"
 
 local sh = dofile("tests/helpers/shell.lua").open(teardown)
 
@@ -27,7 +27,7 @@ local SCRIPT = [[
   node.on("echo", function(msg) return { type = "echo_ok", echo = msg.body.echo } end)]]
 
 local function logs_of(...)
-  local run = assert(runner.run(options.describe({ sh:write("notes.lua", SCRIPT), "-w", "echo",
+  local run = assert(runs.make(options.describe({ sh:write("notes.lua", SCRIPT), "-w", "echo",
     "--node-count", "3", "--time-limit", "6", "--seed", "1", ... })))
   return table.concat(lists.map(run.opts.nodes, function(id) return run.logs[id] end))
 end

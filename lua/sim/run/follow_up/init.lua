@@ -1,7 +1,7 @@
 --- Finds out whether the nodes of a failed run were only slow. The result is added to the run's
 --- record, and sim.verdict.detect.timing makes a finding from it.
 ---
---- The run itself has waited for its missing values, see sim.run.settling. Values that have come, a
+--- The run itself has waited for its missing values, see sim.run.ending. Values that have come, a
 --- stuck node and a client's time-out each need a repeat with a longer limit. Outside a search, the
 --- simulator's work on that repeat is limited.
 
@@ -11,7 +11,7 @@ local finding = require "sim.verdict.finding"
 local lateness = require "sim.run.follow_up.lateness"
 local lists = require "sim.base.lists"
 local policy = require "sim.verdict.policy"
-local reruns = require "sim.run.reruns"
+local runs = require "sim.run"
 local results = require "sim.run.results"
 local slow_replies = require "sim.run.follow_up.slow_replies"
 local sources = require "sim.nemesis.sources"
@@ -60,11 +60,11 @@ local function terms_outside_search(run)
     or run.turns * opts.engine.cost > MAX_WORK then
     return nil
   elseif measures_delay then
-    return { max_work = reruns.max_work(run) + MEASURING_WORK }
+    return { max_work = runs.max_work(run) + MEASURING_WORK }
   elseif finding.first(run.findings, "script error") or has_own_code(run) then
     return nil
   end
-  return { is_brief = true, max_work = reruns.max_work(run) }
+  return { is_brief = true, max_work = runs.max_work(run) }
 end
 
 --- Returns the run's record, with the result of giving its nodes more time. This may close the

@@ -1,18 +1,17 @@
 --- Distinguishes late values and replies from lost values and stuck nodes. If the run's own wait
---- has seen its values arrive, sim.run.settling.proof decides. For a stuck node, the run is
+--- has seen its values arrive, sim.run proves whether they were late. For a stuck node, the run is
 --- repeated with a longer --recovery. If the longer run passes, the program was only late, and the
 --- user can allow the delay with an option.
 
 local ending = require "sim.diagnosis.ending"
 local finding = require "sim.verdict.finding"
 local json = require "hearsay.json"
-local lacks = require "sim.run.settling.lacks"
+local lacks = require "sim.run.ending.lacks"
 local lists = require "sim.base.lists"
 local more_time = require "sim.run.follow_up.more_time"
-local own_workload = require "sim.run.settling.own_workload"
+local own_workload = require "sim.run.ending.own_workload"
 local policy = require "sim.verdict.policy"
-local proof = require "sim.run.settling.proof"
-local reruns = require "sim.run.reruns"
+local runs = require "sim.run"
 local timeline = require "sim.record.timeline"
 local timing = require "sim.record.timing"
 
@@ -68,7 +67,7 @@ end
 ---@param extended sim.Run
 ---@return boolean
 local function is_fixed_by_time(run, cause, extended)
-  if reruns.shows(extended, cause) then
+  if runs.shows(extended, cause) then
     return false
   elseif cause.code == "stuck"
     and (finding.first(extended.findings, "degraded") or still_wait(run, extended)) then
@@ -77,7 +76,7 @@ local function is_fixed_by_time(run, cause, extended)
   local marks = policy.of(run, "search")
   return not lists.find(extended.decision.findings, function(found)
     return lists.contains({ "INVALID", "OVERLOOKED", "UNKNOWN" }, marks[found.code])
-      and not reruns.shows(run, found)
+      and not runs.shows(run, found)
   end)
 end
 
@@ -103,15 +102,15 @@ local function of_values(run, cause)
   if not arrival then
     return run.lateness.wait
   end
-  local extended, refutation = proof.run(run, arrival,
-    function(other) return not reruns.shows(other, cause) end)
+  local extended, refutation = runs.prove(run, arrival,
+    function(other) return not runs.shows(other, cause) end)
   if not extended then
     return assert(refutation)
   elseif not is_fixed_by_time(run, cause, extended) then
     return { options = { ["quiet-time"] = extended.opts.quiet_time } }
   end
   local delay = { seconds = arrival.seconds, missed_seconds = arrival.missed_seconds,
-    is_of_values = true, cured = reruns.cured(run, extended), timer = only_timer(run) }
+    is_of_values = true, cured = runs.cured(run, extended), timer = only_timer(run) }
   return { options = { ["quiet-time"] = extended.opts.quiet_time }, delay = delay }, extended
 end
 
@@ -129,7 +128,7 @@ local function of_answers(run, cause, terms, is_long)
     return { unreached = unreached }
   end
   local options = { recovery = recovery }
-  local extended, gap = reruns.run(run, { changes = options, max_work = terms.max_work })
+  local extended, gap = runs.again(run, { changes = options, max_work = terms.max_work })
   if not extended then
     return { gap = gap, unreached = unreached }
   elseif not is_fixed_by_time(run, cause, extended) then
@@ -140,7 +139,7 @@ local function of_answers(run, cause, terms, is_long)
   if for_values then -- its values were late too
     options["quiet-time"], extended = for_values.opts.quiet_time, for_values
   end
-  local delay = { seconds = waited_in(extended), cured = reruns.cured(run, extended),
+  local delay = { seconds = waited_in(extended), cured = runs.cured(run, extended),
     timer = only_timer(run), is_of_values = extended.history[#extended.history].round ~= nil }
   return { options = options, delay = delay, unreached = unreached }, extended
 end
@@ -173,7 +172,7 @@ end
 ---@param run sim.Run
 ---@return boolean
 local function is_late_anyway(run)
-  local fault_free = reruns.run(run, { without_faults = true })
+  local fault_free = runs.again(run, { without_faults = true })
   local last = fault_free and fault_free.history[#fault_free.history]
   if not (fault_free and last) then
     return false

@@ -2,7 +2,7 @@
 
 local failure = require "sim.base.failure"
 local lists = require "sim.base.lists"
-local reruns = require "sim.run.reruns"
+local runs = require "sim.run"
 local timers = require "sim.run.recovery.timers"
 
 local MARGIN = 20 -- extra seconds for the work that a timer starts
@@ -13,7 +13,7 @@ local MINUTE = 60
 ---@param run sim.Run
 ---@return number seconds
 local function longest_affordable_timer(run)
-  local copy = failure.catch(reruns.open, run, { without_spread = true })
+  local copy = failure.catch(runs.reopen, run, { without_spread = true })
   local _ <close> = copy and copy.world
   return copy and timers.patience(copy) or MINUTE
 end

@@ -3,7 +3,7 @@
 
 local finding = require "sim.verdict.finding"
 local lists = require "sim.base.lists"
-local reruns = require "sim.run.reruns"
+local runs = require "sim.run"
 local timeline = require "sim.record.timeline"
 
 local slow_replies = {}
@@ -47,15 +47,15 @@ function slow_replies.find(run, cause, terms)
     world:after((first_us - 1 - world:now_us()) / 1e6,
       function() get_run().timeout = LONG_TIMEOUT end)
   end
-  local extended = reruns.run(run, { max_work = terms.max_work, on_start = raise_timeout })
-  if not extended or reruns.shows(extended, cause) then
+  local extended = runs.again(run, { max_work = terms.max_work, on_start = raise_timeout })
+  if not extended or runs.shows(extended, cause) then
     return nil
   end
   local slow = lists.find(candidates(extended, cause), function(op)
     return op.outcome == "ok" and op.complete_us - op.invoke_us > run.timeout * 1e6
   end)
   return slow and { f = slow.f, node = slow.node, invoke_us = slow.invoke_us, timeout = run.timeout,
-    seconds = (slow.complete_us - slow.invoke_us) / 1e6, cured = reruns.cured(run, extended) }
+    seconds = (slow.complete_us - slow.invoke_us) / 1e6, cured = runs.cured(run, extended) }
 end
 
 return slow_replies

@@ -10,6 +10,7 @@ local answers = require "sim.record.answers"
 local format = require "sim.base.format"
 local incidents = require "sim.record.incidents"
 local lists = require "sim.base.lists"
+local loop = require "sim.run.ending.loop"
 local probing = require "sim.run.recovery.probing"
 local rounds = require "sim.run.recovery.rounds"
 local shares = require "sim.run.recovery.shares"
@@ -25,6 +26,12 @@ local warnings = require "sim.base.warnings"
 ---@field own sim.Share[] the good replies of this run in each round
 ---@field control sim.Share[]
 
+--- The state that the check keeps between its rounds.
+---@class sim.Progress
+---@field seconds number the time that the check may take
+---@field plan sim.RoundPlan
+---@field [string] any
+
 local SLOW_US = 200000 -- a reply is slow if it takes this much more than twice the usual time
 local ROUND_TRIPS = 10 -- an operation of the load may take this many round trips without being slow
 -- No probes are needed if the newest operations after the faults (LATEST of them) were all answered
@@ -36,15 +43,16 @@ local CHANCE, CHANCE_OF_SWAP, CHANCE_OF_TREND = 1e-5, 1e-3, 0.05
 
 -- Whether the history shows that all is well again, so that no probe is needed.
 ---@param run sim.Driver
+---@param serving string[]
 ---@return boolean
-local function works_again(run)
+local function works_again(run, serving)
   local end_us = 0
   for _, window in ipairs(timeline.effective(run)) do
     end_us = math.max(end_us, window.to_us)
   end
   local after = lists.filter(run.history, function(op)
     return op.outcome and not op.planned and op.invoke_us >= end_us
-      and lists.contains(run.serving, op.node)
+      and lists.contains(serving, op.node)
   end)
   local latest = table.move(after, math.max(1, #after - LATEST + 1), #after, 1, {})
   local latency_us = ((run.layout.max_latency or 0) + (run.opts.client_latency or 0)) * 1000
@@ -124,9 +132,10 @@ end
 ---@param began_us integer the time at which the main run began the same round
 ---@return sim.Reply[]?
 local function ask_control(run, progress, began_us)
-  return run.control:try(function(control)
-    if control.serving and control.serving[1] and not control.problems[1] then
-      progress.send_control = progress.send_control or rounds.sender(control, progress.plan)
+  return run.control:try(function(control, serving)
+    if serving[1] and not control.problems[1] then
+      progress.send_control = progress.send_control
+        or rounds.sender(control, serving, progress.plan)
       control:wait(math.max(0, began_us - control:time_us()) / 1e6)
       return progress.send_control()
     end
@@ -147,14 +156,6 @@ end
 ---@param progress sim.Progress
 ---@return boolean
 local function attempt(run, progress)
-  if not progress.plan then
-    progress.plan = rounds.plan(run)
-    if works_again(run) or not (progress.plan.samples[1] and progress.plan.nodes[1]) then
-      return true
-    end
-    progress.groups, progress.send = groups_of(progress.plan), rounds.sender(run, progress.plan)
-    progress.all_own, progress.all_of_control = {}, {}
-  end
   local began_us = run:time_us()
   local own = progress.send()
   local groups = lists.filter(progress.groups, function(group)
@@ -174,7 +175,7 @@ local function attempt(run, progress)
     return true
   end
   progress.own, progress.of_control = own, of_control
-  run.control_share = share_of(groups_of(progress.plan)[1], of_control, of_control)
+  progress.control_share = share_of(groups_of(progress.plan)[1], of_control, of_control)
   lists.append(progress.all_own, own)
   lists.append(progress.all_of_control, of_control)
   progress.groups = lists.filter(groups, function(group)
@@ -261,4 +262,17 @@ local function finish(run, progress, has_passed)
   end
 end
 
-return { attempt = attempt, finish = finish }
+---@param run sim.Driver
+---@param serving string[] the nodes that have answered the first probes
+---@return sim.Share? # the successful requests in the control's last round, if it has had one
+return function(run, serving)
+  local plan = rounds.plan(run, serving)
+  if works_again(run, serving) or not (plan.samples[1] and plan.nodes[1]) then
+    return nil
+  end
+  local progress = { seconds = assert(run.opts.recovery), plan = plan, groups = groups_of(plan),
+    send = rounds.sender(run, serving, plan), all_own = {}, all_of_control = {} }
+  finish(run, progress, loop.until_good(run, { seconds = progress.seconds, pause = 2,
+    look = function() return attempt(run, progress) end }))
+  return progress.control_share
+end

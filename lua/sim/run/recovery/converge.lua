@@ -25,6 +25,8 @@ local warnings = require "sim.base.warnings"
 ---@class sim.ContentRead: sim.Operation
 ---@field shown any[][] the data that the read returned, as {name, value} pairs
 
+local converge = {}
+
 local LIMIT = 1e6 -- seconds; each request has a time-out of its own
 
 -- Asks a node for its data, one operation after the other. Fills `found`, and then calls done().
@@ -32,8 +34,9 @@ local LIMIT = 1e6 -- seconds; each request has a time-out of its own
 ---@param run sim.Driver
 ---@param found sim.Contents
 ---@param seconds number how long each operation is retried
+---@param reads sim.ContentRead[] gets each successful read
 ---@param done fun()
-local function ask_node(run, found, seconds, done)
+local function ask_node(run, found, seconds, reads, done)
   local asked, client, process = run.rules.contents, run.cluster:client(), {}
   local generate = asked.operations(run.history, run.workload_opts)
   local function ask(f, v)
@@ -59,7 +62,7 @@ local function ask_node(run, found, seconds, done)
       if has_result then
         op.outcome, op.final, op.shown = "ok", true, asked.shown(op)
         lists.append(found.values, op.shown)
-        table.insert(run.content_reads, op)
+        table.insert(reads, op)
       end
       ask(generate(op))
     end)
@@ -67,52 +70,49 @@ local function ask_node(run, found, seconds, done)
   ask(generate())
 end
 
--- Asks all live nodes at once. Concurrent requests can starve a correct node, as with competing
--- proposers in Paxos, so a node that fails is asked again alone.
+--- Asks all live nodes at once. Concurrent requests can starve a correct node, as with competing
+--- proposers in Paxos, so a node that fails is asked again alone.
 ---@param run sim.Driver
----@param seconds number
----@return sim.Contents[]
-local function ask_all(run, seconds)
+---@param seconds number how long each operation is retried
+---@return sim.Contents[] # the data of the nodes that have to answer
+---@return sim.ContentRead[]
+function converge.read(run, seconds)
+  local reads = {}
   local all = lists.map(ending.live_nodes(run), function(id)
     return { node = id, values = json.array({}) }
   end)
   run:await(LIMIT, function(done)
-    requests.all(all, function(found, finish) ask_node(run, found, seconds, finish) end, done)
+    requests.all(all, function(found, finish)
+      ask_node(run, found, seconds, reads, finish)
+    end, done)
   end)
   for _, found in ipairs(all) do
     if found.error and all[2] then
       found.error, found.values = nil, json.array({})
-      run:await(LIMIT, function(done) ask_node(run, found, seconds, done) end)
+      run:await(LIMIT, function(done) ask_node(run, found, seconds, reads, done) end)
     end
   end
-  return all
-end
-
---- Returns the data of the nodes that have to answer, and sets `run.content_reads`.
----@param run sim.Driver
----@param seconds number how long each operation is retried
----@return sim.Contents[]
-local function read(run, seconds)
-  run.content_reads = {}
-  local all = ask_all(run, seconds)
   if not readiness.has_majority(run) then
-    return lists.filter(all, function(found) return not found.error end)
+    all = lists.filter(all, function(found) return not found.error end)
   end
-  return all
+  return all, reads
 end
 
+--- Waits for the quiet time and reads the nodes' data, if the run has --converge.
 ---@param run sim.Driver
----@param progress sim.Progress
----@return boolean
-local function attempt(run, progress)
-  run:wait(timing.QUIET)
-  local all = read(run, progress.seconds)
-  if all[1] then
-    run.contents = all
-  else
-    warnings.add(run.warnings, "checks off", "--converge", nil, readiness.why_no_majority(run))
+---@return sim.Contents[]?
+---@return sim.ContentRead[]?
+function converge.check(run)
+  if not (run.opts.converge and run.rules.contents) then
+    return nil
   end
-  return true
+  run:wait(timing.QUIET)
+  local all, reads = converge.read(run, run.opts.engine.is_virtual and timing.grace(run) or 5)
+  if not all[1] then
+    warnings.add(run.warnings, "checks off", "--converge", nil, readiness.why_no_majority(run))
+    return nil
+  end
+  return all, reads
 end
 
-return { attempt = attempt, read = read }
+return converge

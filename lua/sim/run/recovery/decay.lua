@@ -57,10 +57,11 @@ local function has_risen(run, probes, late)
 end
 
 ---@param run sim.Driver
+---@param serving string[]
 ---@param late sim.Share the successes among the run's latest requests
 ---@return sim.Attempted[] # the probes; empty if the service has recovered or cannot be probed
-local function probe_slowly(run, late)
-  local plan, draw, probes = rounds.plan(run), continued.generator(run), {}
+local function probe_slowly(run, serving, late)
+  local plan, draw, probes = rounds.plan(run, serving), continued.generator(run), {}
   for number = 0, plan.samples[1] and PROBES - 1 or -1 do
     run:wait(GAP)
     local node = plan.nodes[number // #plan.samples % #plan.nodes + 1]
@@ -100,10 +101,11 @@ local function early_share(run, ops)
 end
 
 ---@param fault_free sim.Driver a run without faults
+---@param serving string[] its nodes that have answered the first probes
 ---@param last_round sim.Share? the successes in its last round of probes, if it has had one
 ---@return {node: string, text: string}?
-local function find_decay(fault_free, last_round)
-  if fault_free.problems[1] or not (fault_free.serving or {})[1] then
+local function find_decay(fault_free, serving, last_round)
+  if fault_free.problems[1] or not serving[1] then
     return nil
   end
   local ops = lists.filter(fault_free.history,
@@ -113,7 +115,7 @@ local function find_decay(fault_free, last_round)
   if shares.chance(late, early) >= CHANCE_OF_FALL then
     return nil
   end
-  local probes = probe_slowly(fault_free, late)
+  local probes = probe_slowly(fault_free, serving, late)
   local slow = share_of(fault_free, probes, 1, #probes)
   if not probes[1] or shares.chance(slow, early) >= CHANCE then
     return nil
@@ -128,15 +130,16 @@ local function find_decay(fault_free, last_round)
 end
 
 ---@param run sim.Driver
----@return boolean
-local function attempt(run)
+---@param serving string[] the nodes that have answered the first probes
+---@param control_share sim.Share? the result of sim.run.recovery.as_control
+return function(run, serving, control_share)
   local found
-  if run.control_share then
-    found = run.control:try(function(fault_free)
-      return find_decay(fault_free, run.control_share)
+  if control_share then
+    found = run.control:try(function(fault_free, its_serving)
+      return find_decay(fault_free, its_serving, control_share)
     end)
   else
-    found = find_decay(run, nil)
+    found = find_decay(run, serving, nil)
   end
   if found then
     incidents.add(run, { kind = "degraded", name = "decay", node = found.node,
@@ -144,7 +147,4 @@ local function attempt(run)
       text = "without any fault, " .. found.text,
       summary = ("%s degrades without any fault: %s"):format(found.node, found.text) })
   end
-  return not found
 end
-
-return { attempt = attempt }

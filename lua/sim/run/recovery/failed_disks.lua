@@ -44,16 +44,12 @@ local function may_refuse(run, id, failed_us)
 end
 
 ---@param run sim.Driver
----@return boolean
-local function attempt(run)
-  for _, id in ipairs(run.opts.nodes) do
+return function(run)
+  for _, id in ipairs(run.cluster.disks and run.opts.nodes or {}) do
     local disk = run.cluster.disks[id] and disks.of(run.cluster, id)
     local failed_us = disk and disk:failed_us()
     if failed_us and may_refuse(run, id, failed_us - run.start_us) then
       disk:restart()
     end
   end
-  return true
 end
-
-return { attempt = attempt }

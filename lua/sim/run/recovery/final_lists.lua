@@ -60,7 +60,7 @@ end
 function final_lists.check(run, seconds)
   local end_us, before = run:time_us() + seconds * 1e6, run.world:counts()
   local asked, gap = ask_nodes(run)
-  run.uncounted = { from = before, to = run.world:counts() }
+  run:uncount_since(before)
   local lost = commits.lost_in_the_end(lists.append(lists.append({}, run.history), asked))[1]
   if lost then
     incidents.add(run, { kind = "different commits", node = lost.op.node,

@@ -1,59 +1,72 @@
---- Runs the recovery checks that sim.run.recovery.checks lists. Each check is attempted until it
---- passes or its deadline comes.
----
---- Each check has its own deadline, counted from its start. A shared deadline would let slow
---- answers to an early check fail a later one, which may run on a faster network.
+--- Probes the nodes after the history, to check that they have recovered from the faults. The
+--- comment above each check says what it demands.
 
-local checks = require "sim.run.recovery.checks"
+local as_control = require "sim.run.recovery.as_control"
+local decay = require "sim.run.recovery.decay"
+local final_reads = require "sim.run.ending.final_reads"
+local keeps_serving = require "sim.run.recovery.keeps_serving"
+local lists = require "sim.base.lists"
+local serves = require "sim.run.recovery.serves"
+local shows_changes = require "sim.run.recovery.shows_changes"
+local steady = require "sim.run.recovery.steady"
+local stuck = require "sim.run.recovery.stuck"
+local timeline = require "sim.record.timeline"
 
---- The progress of one check in one run.
----@class sim.Progress
----@field seconds number the time that the check may take
----@field began_us integer the start of the check, since the load began
----@field first integer the index in the history of the check's first operation
----@field [string] any any state that the check keeps between attempts
-
----@class sim.CheckSteps
----@field attempt fun(run: sim.Driver, progress: sim.Progress): boolean returns true if no further
----   attempt is needed
----@field finish? fun(run: sim.Driver, progress: sim.Progress, has_settled: boolean)
+--- The results of the checks. In the result of one check, `false` withdraws an earlier result.
+---@class sim.Recovered
+---@field serving string[]? the nodes that have answered every probe
+---@field unserved sim.Unserved? the probe that a node has failed, if any
+---@field has_recovered boolean? see sim.Run
+---@field pending sim.Pending[]|false|nil see sim.Run
+---@field has_finished boolean? a program has exited normally, so no further check can run
+---@field has_whole_probes boolean? true if the workload's checker can judge `run.probes`
 
 local recovery = {}
 
-local DEFAULT_SECONDS = 60 -- seconds, unless --recovery grants more
-
+--- Runs the checks in order, until one finds a stuck node. Raises a failure if the run ends.
 ---@param run sim.Driver
----@param check sim.Check
-local function run_check(run, check)
-  local seconds = check.seconds and check.seconds(run)
-    or math.max(run.opts.recovery or 0, DEFAULT_SECONDS)
-  local progress = { seconds = seconds, began_us = run:time_us(), first = #run.history + 1 }
-  local deadline_us = progress.began_us + seconds * 1e6
-  local has_passed = check.steps.attempt(run, progress)
-  while not has_passed and check.pause and run:time_us() < deadline_us do
-    run:wait(check.pause)
-    has_passed = check.steps.attempt(run, progress)
-    run:note_wait(progress.began_us)
-  end
-  if check.steps.finish then
-    check.steps.finish(run, progress, has_passed)
-  end
-end
-
---- Runs the checks of one phase in order. Once the run has a problem, such as a stuck node, it runs
---- only the checks whose `reviews` names that problem. Raises a failure if the run ends meanwhile.
----@param run sim.Driver a run whose faults have all healed
----@param phase sim.CheckPhase
-function recovery.run(run, phase)
-  for _, check in ipairs(checks) do
-    local problem = run.problems[1]
-    local is_due = not problem
-    if check.reviews then
-      is_due = problem ~= nil and problem.code == check.reviews
+---@param found sim.Recovered gets the results
+---@param counted sim.EndRound? the round with which the history ends
+function recovery.probe(run, found, counted)
+  local function keep(result)
+    for name, fact in pairs(result) do
+      found[name] = fact or nil
     end
-    if check.phase == phase and is_due and not run.has_finished and check.applies(run) then
-      run_check(run, check)
-    end
+  end
+  local function can_probe()
+    return found.serving and not (run.problems[1] or found.has_finished)
+  end
+  -- Each node answers each kind of operation.
+  if run.opts.recovery then
+    keep(serves(run))
+  end
+  -- A new change becomes visible at the node that accepted it.
+  if can_probe() and run.rules.new_work and (run.faults[1] or run.is_control) then
+    shows_changes(run, found.serving)
+  end
+  -- No server keeps exiting.
+  if run.cluster.servers and not run.problems[1] then
+    steady(run)
+  end
+  -- Requests succeed as often and as fast as in the same run without faults.
+  local control_share = can_probe() and run.control and timeline.effective(run)[1]
+    and not lists.find(run.opts.nodes, function(id) return not run.world:is_running(id) end)
+    and as_control(run, found.serving) or nil
+  -- Without faults, late requests succeed as often as early ones.
+  if can_probe() and run.control and (control_share or timeline.is_fault_free(run)) then
+    decay(run, found.serving, control_share)
+  end
+  -- After a long outage, each node still serves once its timers have fired.
+  if can_probe() then
+    keep(keeps_serving(run))
+  end
+  -- The servers' answers to probes pass the workload's checker.
+  if can_probe() and run.probes then
+    found.has_whole_probes = final_reads.after_probes(run, found.serving, counted)
+  end
+  -- A fault is blamed for a stuck node only if the run without faults has none.
+  if run.control and run.problems[1] then
+    keep(stuck(run, found.unserved))
   end
 end
 

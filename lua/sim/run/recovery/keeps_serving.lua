@@ -6,11 +6,21 @@ local exits = require "sim.verdict.exits"
 local failure = require "sim.base.failure"
 local lists = require "sim.base.lists"
 local serves = require "sim.run.recovery.serves"
+local timeline = require "sim.record.timeline"
 local timers = require "sim.run.recovery.timers"
 local warnings = require "sim.base.warnings"
 
 local TIMERS = 3 -- the wait lets the longest timer fire this many times
 local USUAL_TIMER = 60 -- without --outlast-timers, timers of more seconds than this are ignored
+local OUTAGES, LONG_US = { "kill", "partition" }, 10000000
+
+---@param run sim.Driver
+---@return boolean
+local function had_one_long_outage(run)
+  local windows = timeline.effective(run)
+  return #windows == 1 and lists.contains(OUTAGES, windows[1].fault)
+    and windows[1].to_us - windows[1].from_us >= LONG_US
+end
 
 -- Lets the nodes' timers fire. With --outlast-timers it then also waits for the long timers, as far
 -- as the nodes' activity during the first wait shows that to be affordable.
@@ -53,20 +63,21 @@ local function has_finished(run)
 end
 
 ---@param run sim.Driver
----@param progress sim.Progress
----@return boolean
-local function attempt(run, progress)
+---@return sim.Recovered
+return function(run)
+  if run.is_control or not run.opts.engine.is_virtual
+    or not (run.opts.outlast_timers or had_one_long_outage(run)) then
+    return {}
+  end
   local seconds, why, status = failure.catch(wait_for_timers, run)
   if why then
-    run.has_finished = failure.need(has_finished(run), why, status)
-    return true
-  elseif serves.attempt(run, progress) then
-    return true
+    return { has_finished = failure.need(has_finished(run), why, status) }
   end
-  local problem = run.problems[#run.problems]
-  problem.summary = ("%s; it had recovered, and failed again within %.0f s"):format(
-    problem.summary, seconds)
-  return false
+  local found = serves(run)
+  if found.unserved then
+    local problem = run.problems[#run.problems]
+    problem.summary = ("%s; it had recovered, and failed again within %.0f s"):format(
+      problem.summary, seconds)
+  end
+  return found
 end
-
-return { attempt = attempt }

@@ -3,9 +3,12 @@
 --- nothing, because the write may have taken effect between them.
 
 local answers = require "sim.record.answers"
+local final_reads = require "sim.run.ending.final_reads"
 local lists = require "sim.base.lists"
+local loop = require "sim.run.ending.loop"
 local read_back = require "sim.run.load.read_back"
 local requests = require "sim.run.requests"
+local timeline = require "sim.record.timeline"
 local value = require "sim.base.value"
 
 local LAST_READS = 400 -- the approximate limit on reads; every written item still gets at least one
@@ -112,21 +115,20 @@ local function read_everywhere(run, reads)
 end
 
 ---@param run sim.Driver
----@param progress sim.Progress
----@return boolean
-local function attempt(run, progress)
-  progress.is_unanswered = read_everywhere(run, all_reads(run))
-  return not (progress.is_unanswered and read_back.has_room(run))
-end
-
----@param run sim.Driver
----@param progress sim.Progress
-local function finish(run, progress)
-  run.has_no_read_back = progress.is_unanswered or nil
-  local disputed = disputed_reads(run, progress.first)
+---@return true? has_no_answer
+return function(run)
+  if not run.opts.read_back or run.opts.load then
+    return nil
+  end
+  local first, is_unanswered = #run.history + 1, false
+  loop.until_good(run, { seconds = timeline.effective(run)[1] and final_reads.grace(run) or 0,
+    pause = 1, look = function()
+      is_unanswered = read_everywhere(run, all_reads(run))
+      return not (is_unanswered and read_back.has_room(run))
+    end })
+  local disputed = disputed_reads(run, first)
   if disputed[1] then
     read_everywhere(run, disputed)
   end
+  return is_unanswered or nil
 end
-
-return { attempt = attempt, finish = finish }

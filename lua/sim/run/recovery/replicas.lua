@@ -12,8 +12,7 @@ local format = require "sim.base.format"
 local incidents = require "sim.record.incidents"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
-local results = require "sim.run.results"
-local settling = require "sim.run.settling"
+local loop = require "sim.run.ending.loop"
 local timers = require "sim.run.recovery.timers"
 local timing = require "sim.record.timing"
 local value = require "sim.base.value"
@@ -43,7 +42,6 @@ local replicas = {}
 
 local SAMPLE = 25 -- nodes of a large cluster that are compared
 local MIN_HOLD, WINDOWS = 60, 40 -- a difference must last this many seconds, and this many windows
-local MAX_TIMER = 600 -- seconds; it must also outlast the firings of timers up to this length
 local MIN_WORK = 200000 -- the wait may cost this much, or twice the work of the run
 
 local NEVER_SHARED = 'The script stores "%s", but does not give it to gossip.start. If the '
@@ -58,13 +56,6 @@ local OWN_CLASS = "The result of `merge` must not depend on the order of the sta
 local function ask(world, id, question)
   local answer = world:ask_library(id, question)
   return answer and json.decode(answer)
-end
-
----@param run sim.Driver
----@param why string
-local function warn(run, why)
-  run.has_compared_replicas = nil
-  warnings.add(run.warnings, "checks off", "whether the replicas agree", nil, why)
 end
 
 --- Whether a script has any object that this module can compare.
@@ -107,7 +98,6 @@ local function look(run)
   for at, id in ipairs(ids) do
     answers[at] = ask(run.world, id, "summaries") --[[@as sim.ReplicaSummary[]?]]
     if not answers[at] then
-      warn(run, "some node is no running script, or could not show its objects")
       return nil
     end
   end
@@ -129,36 +119,37 @@ local function look(run)
   return differences
 end
 
--- Waits until the nodes agree, or until a difference is final. Returns that difference.
+-- Returns the pace of the wait for nodes that differ. A difference is final once it has held for
+-- long enough, which is also longer than the firings of the nodes' timers.
 ---@param run sim.Driver
----@param differences sim.ReplicaDifference[]
----@return sim.ReplicaDifference?
-local function wait_until_quiet(run, differences)
+---@param on_final fun(difference: sim.ReplicaDifference)
+---@return sim.Pace
+local function until_final(run, on_final)
   local world, began_us, since_us = run.world, run:time_us(), {}
   local max_work = world:node_work() + math.max(MIN_WORK, 2 * world:node_work())
-  local timer = settling.longest_timer(run, MAX_TIMER) -- the window of a script's own gossip
+  local timer = timers.longest_of(run, timers.MAX_AWAITED) -- the window of a script's own gossip
   local for_nodes = math.max(MIN_HOLD, 2 * timing.outage(run), run.opts.recovery or 0,
     timers.FIRINGS * timer)
-  while differences[1] do
+  return function(round)
+    if not (round.replicas or {})[1] then
+      return "answered"
+    end
     local now_us, may_settle = run:time_us(), false
-    for _, difference in ipairs(differences) do
+    for _, difference in ipairs(round.replicas) do
       local key = difference.place .. " " .. difference.versions
       local hold_us = 1e6 * math.max(for_nodes, WINDOWS * (difference.window or timer))
       since_us[key] = since_us[key] or now_us
       if now_us - since_us[key] >= hold_us then
-        return difference
+        on_final(difference)
+        return "steady"
       end
       may_settle = may_settle or since_us[key] - began_us <= hold_us
     end
     if not may_settle or world:node_work() >= max_work then
-      warn(run, may_settle and "the nodes are too busy to wait until they are quiet"
-        or ('the nodes keep changing "%s" without any client'):format(differences[1].name))
-      return nil
+      return may_settle and "bound" or "deadline"
     end
-    run:wait(math.max(0.5, (now_us - began_us) / 2e6), max_work)
-    differences = look(run) or {}
+    return { seconds = math.max(0.5, (now_us - began_us) / 2e6), max_work = max_work }
   end
-  return nil
 end
 
 -- Whether each node's messages can reach all the others. A script may choose neighbours that divide
@@ -208,20 +199,23 @@ local function contents_of(ids, by_node)
   end)
 end
 
+-- Records a final difference as an incident.
 ---@param run sim.Driver
 ---@param difference sim.ReplicaDifference
+---@return string? why # the reason why the difference proves nothing
 local function report(run, difference)
+  if difference.window and (run.opts.loss or 0) > 0 then
+    return "they differ, but --loss may have dropped every repair"
+  end
   local by_node = {}
   for _, id in ipairs(run.opts.nodes) do
     by_node[id] = (ask(run.world, id, "items") or {})[difference.place]
     if not by_node[id] then
-      warn(run, id .. " could not show its objects")
-      return
+      return id .. " could not show its objects"
     end
   end
   if not is_connected(run.opts.nodes, by_node) then
-    warn(run, "the nodes' neighbours do not connect them all")
-    return
+    return "the nodes' neighbours do not connect them all"
   end
   local ids, name = sample_of(run), format.clean(difference.name)
   local result = convergence.check(contents_of(ids, by_node), by_node[ids[1]].noun)
@@ -238,47 +232,61 @@ local function report(run, difference)
       advice = not difference.window and NEVER_SHARED:format(name)
         or by_node[ids[1]].is_own and OWN_CLASS or nil })
   end
+  return nil
 end
 
--- Whether the run has failed anyway. It then keeps its time for the wait for late values.
 ---@param run sim.Driver
----@return boolean
-local function has_failed(run)
-  run.checked = run.checked or results.check_workload(run)
-  return run.checked.result["valid?"] == false
-    or run.contents ~= nil and not convergence.check(run.contents, "")["valid?"]
-end
-
---- Whether a run has objects to compare.
----@param run sim.Driver
----@return boolean
-function replicas.applies(run)
-  return not run.is_control and run.opts.nodes[2] ~= nil
-    and (run.world:declarations("shared replica")[1] ~= nil
-      or run.opts.converge and not run.rules.contents)
-end
-
---- Compares the objects, and records an incident if they differ for good. See sim.CheckSteps.
----@param run sim.Driver
----@return boolean
-function replicas.attempt(run)
-  local is_only_check = extension.is_file(run.workload) or not (run.rules.final or run.contents)
-  if not run.opts.engine.is_script or #ending.live_nodes(run, run.opts.nodes) < #run.opts.nodes then
-    if is_only_check then
-      warn(run, run.opts.engine.is_script and "nodes that stay down may cut the others apart"
-        or "Hearsay looks only into scripts in its sandbox")
+---@param has_failed fun(): boolean
+---@return string? why # the reason why there is no answer
+local function wait_and_report(run, has_failed)
+  local pace, final
+  local last = loop.run(run, { look = function(round)
+    round.replicas = look(run)
+    return not (round.replicas or {})[1]
+  end }, function(round, previous)
+    if not previous and (round.is_good or has_failed()) then
+      return "answered"
     end
-    return true
+    pace = pace or until_final(run, function(difference) final = difference end)
+    return pace(round, previous)
+  end)
+  if not last.replicas then
+    return "some node is no running script, or could not show its objects"
+  elseif last.ending == "bound" then
+    return "the nodes are too busy to wait until they are quiet"
+  elseif last.ending == "deadline" then
+    return ('the nodes keep changing "%s" without any client'):format(last.replicas[1].name)
   end
-  run.has_compared_replicas = true -- unless a step below warns that it could not
-  local differences = look(run) or {}
-  local final = differences[1] and not has_failed(run) and wait_until_quiet(run, differences)
-  if final and final.window and (run.opts.loss or 0) > 0 then
-    warn(run, "they differ, but --loss may have dropped every repair")
-  elseif final then
-    report(run, final)
+  return final and report(run, final)
+end
+
+--- Compares the objects, if the run has any, and records an incident if they differ for good.
+---@param run sim.Driver
+---@param checked fun(): sim.CheckedWorkload
+---@param contents sim.Contents[]? the data that --converge has read
+---@return true? has_answer
+function replicas.compare(run, checked, contents)
+  local function has_failed() -- such a run keeps its time for the wait for late values
+    return checked().result["valid?"] == false
+      or contents ~= nil and not convergence.check(contents, "")["valid?"]
   end
-  return true
+  local opts = run.opts
+  local why ---@type string?
+  if run.is_control or not opts.nodes[2] or not (run.world:declarations("shared replica")[1]
+    or opts.converge and not run.rules.contents) then
+    return nil
+  elseif opts.engine.is_script and #ending.live_nodes(run, opts.nodes) == #opts.nodes then
+    why = wait_and_report(run, has_failed)
+  elseif not extension.is_file(run.workload) and (run.rules.final or contents) then
+    return nil -- the workload's own reads compare the nodes
+  else
+    why = opts.engine.is_script and "nodes that stay down may cut the others apart"
+      or "Hearsay looks only into scripts in its sandbox"
+  end
+  if why then
+    warnings.add(run.warnings, "checks off", "whether the replicas agree", nil, why)
+  end
+  return not why or nil
 end
 
 return replicas

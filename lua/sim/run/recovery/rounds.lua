@@ -34,24 +34,26 @@ local LIMIT = 1e6 -- seconds; each request has a time-out of its own
 --- a repeated write may block by design, like taking a lock. If a node has declined an operation,
 --- such as a conflicting cas, the clients send at different times to avoid conflicts.
 ---@param run sim.Driver
+---@param serving string[] the nodes that have answered the first probes
 ---@return sim.RoundPlan
-function rounds.plan(run)
+function rounds.plan(run, serving)
   local samples = lists.filter(probing.samples(run.history), function(op)
     return run.rules.operations[op.f].is_read or not extension.is_file(run.workload)
   end)
   local declined = lists.find(run.history, function(op)
     return op.error and answers.of(run, op.f, op.error) == "declined"
   end)
-  return { nodes = assert(run.serving), samples = samples,
+  return { nodes = serving, samples = samples,
     is_together = run.cluster.servers ~= nil and not declined }
 end
 
 --- Returns a function that sends one round and returns its replies. That function raises a failure
 --- if the run ends meanwhile.
----@param run sim.Driver a run whose nodes have answered the first probes
+---@param run sim.Driver
+---@param serving string[] its nodes that have answered the first probes
 ---@param plan sim.RoundPlan a plan with at least one node and one sample, perhaps of another run
 ---@return fun(): sim.Reply[]
-function rounds.sender(run, plan)
+function rounds.sender(run, serving, plan)
   local draw, senders = continued.generator(run), {}
   local next_sample = workloads.deck(plan.samples, randoms.stream(run.opts.seed, "probes"))
   local count = CLIENTS * #plan.nodes
@@ -59,7 +61,7 @@ function rounds.sender(run, plan)
     local node = plan.nodes[at % #plan.nodes + 1]
     senders[at + 1] = { node = node, offset_us = plan.is_together and 0 or GAP_US * at // count,
       -- the plan may come from a run with another leader, so its node may not serve here
-      target = lists.contains(run.serving, node) and node or run.serving[1] }
+      target = lists.contains(serving, node) and node or serving[1] }
   end
   return function()
     local replies, began_us = {}, run:time_us()

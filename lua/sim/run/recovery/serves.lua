@@ -103,29 +103,28 @@ local function nodes_serving(run, probes)
 end
 
 ---@param run sim.Driver
----@param progress sim.Progress
----@return boolean
-local function attempt(run, progress)
+---@return sim.Recovered
+return function(run)
   if not readiness.has_majority(run) then
     warnings.add(run.warnings, "checks off", "--recovery", nil, readiness.why_no_majority(run))
-    return true
+    return {}
   end
   local unchecked = readiness.describe_stranded(run)
   if unchecked then
     warnings.add(run.warnings, "checks off", "--recovery", nil, unchecked)
   end
-  local samples, seconds = probing.samples(run.history), progress.seconds
+  local samples, seconds = probing.samples(run.history), assert(run.opts.recovery)
   local began_us, set_timers = run:time_us(), timers.of(run)
   local probes = probing.run(run, samples, seconds, function(all)
     return not (first_stuck(run, all) or first_refused(run, all))
   end)
   run:note_wait(began_us)
-  local stuck = first_stuck(run, probes)
+  local stuck, found = first_stuck(run, probes), {}
   if stuck or run:time_us() - began_us > run.timeout * 1e6 then
-    run.pending = pending.read(run)
+    found.pending = pending.read(run) or false
   end
   if stuck and answers_wrongly(run, stuck) then
-    return true
+    return found
   elseif stuck then
     local last_reply = "no reply"
     if stuck.err then
@@ -139,8 +138,8 @@ local function attempt(run, progress)
         last_reply))
     local is_served = probing.are_all_served({ stuck }, probes)
     problem.is_refusal = is_served and stuck.err and stuck.err.definite or nil
-    run.unserved = { began_us = began_us, timers = set_timers, probe = stuck }
-    return false
+    found.unserved = { began_us = began_us, timers = set_timers, probe = stuck }
+    return found
   end
   local refused = first_refused(run, probes)
   if refused and refused.err then
@@ -149,9 +148,7 @@ local function attempt(run, progress)
       text = ("refuses every %s: %s"):format(refused.f, refused.err.text),
       advice = "Does a handler keep a slot or a lock? A refusal for good needs another code." })
   end
-  run.has_recovered = probing.are_all_served(samples, probes) or nil
-  run.serving = nodes_serving(run, probes)
-  return true
+  found.has_recovered = probing.are_all_served(samples, probes)
+  found.serving = nodes_serving(run, probes)
+  return found
 end
-
-return { attempt = attempt }

@@ -66,29 +66,25 @@ local function try_node(run, id, draw, on_read, done)
 end
 
 ---@param run sim.Driver
----@param progress sim.Progress
----@return boolean
-local function attempt(run, progress)
-  local work, ids = run.rules.new_work, assert(run.serving)
+---@param ids string[] the nodes that serve
+return function(run, ids)
+  local work, seconds, began_us = run.rules.new_work, assert(run.opts.recovery), run:time_us()
   local draw_steps, is_missing = continued.generator(run), {}
   local function draw()
     local steps = work.value == nil
       and draw_steps({ f = work.f, value = true }, 1)
     return steps and steps[1].value or work.value
   end
-  run:await(progress.seconds, function(done)
+  run:await(seconds, function(done)
     requests.all(ids, function(id, finish)
       try_node(run, id, draw, function(is_shown) is_missing[id] = not is_shown end, finish)
     end, done)
   end)
-  run:note_wait(progress.began_us)
+  run:note_wait(began_us)
   local stuck_node = lists.find(ids, function(id) return is_missing[id] end)
   if stuck_node then
     local text = ("it accepts a new %s after the last fault, and does not show it in %g s"):format(
-      work.f, progress.seconds)
-    probing.add_stuck(run, stuck_node, text, text, culprits.silent_worker(run, progress.began_us))
+      work.f, seconds)
+    probing.add_stuck(run, stuck_node, text, text, culprits.silent_worker(run, began_us))
   end
-  return not stuck_node
 end
-
-return { attempt = attempt }

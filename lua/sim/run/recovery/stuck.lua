@@ -8,23 +8,17 @@ local timers = require "sim.run.recovery.timers"
 
 local SAMPLE_SECONDS = 10 -- the time over which we measure how busy the nodes are
 
----@param run sim.Driver
----@return boolean
-local function serves_now(run)
-  return serves.attempt(run,
-    { seconds = assert(run.opts.recovery), began_us = run:time_us(), first = #run.history + 1 })
-end
-
 -- Whether the same run without faults is stuck too. That control run was already probed after its
 -- load. If the main run got stuck later than that, the control is advanced and probed again.
 ---@param run sim.Driver
+---@param unserved sim.Unserved?
 ---@return boolean?
-local function is_control_stuck(run)
+local function is_control_stuck(run, unserved)
   return run.control:try(function(fault_free)
-    local behind_us = run.unserved and run.unserved.began_us - fault_free:time_us() or 0
+    local behind_us = unserved and unserved.began_us - fault_free:time_us() or 0
     if behind_us > 0 and not fault_free.problems[1] then
       fault_free:wait(behind_us / 1e6)
-      serves_now(fault_free)
+      serves(fault_free)
     end
     return fault_free.problems[1] ~= nil
   end)
@@ -34,21 +28,22 @@ end
 -- run reports them as degraded instead of stuck.
 ---@param run sim.Driver
 ---@param unserved sim.Unserved
+---@return sim.Recovered
 local function wait_for_timer(run, unserved)
   local seconds, err = assert(run.opts.recovery), unserved.probe.err
   if not (err and err.definite) or timers.longest(unserved.timers, timers.MAX) <= seconds then
-    return
+    return {}
   end
   local affordable = timers.wait(run, SAMPLE_SECONDS)
   local timer = timers.longest(unserved.timers, math.min(timers.MAX, affordable))
   if timer <= seconds then
-    return
+    return {}
   end
   run:wait(math.max(0, timer - (run:time_us() - unserved.began_us) / 1e6))
   local count = #run.problems
-  local has_served = serves_now(run)
+  local found = serves(run)
   run.problems[count + 1] = nil -- a second failure would only repeat the first problem
-  if has_served then
+  if not found.unserved then
     local problem = table.remove(run.problems, 1)
     local text = ("every %s for %g s, and serves again after a timer of %.0f s. The last refusal "
       .. "is %s"):format(unserved.probe.f, seconds, timer, tostring(err))
@@ -56,20 +51,20 @@ local function wait_for_timer(run, unserved)
       needs_no_fault = true, text = "without any fault, it refuses " .. text,
       summary = ("without any fault, %s refuses %s"):format(unserved.probe.node, text) })
   end
+  return found
 end
 
 ---@param run sim.Driver a run whose first problem is a stuck node
----@return boolean
-local function attempt(run)
+---@param unserved sim.Unserved? the probe that the node has failed
+---@return sim.Recovered
+return function(run, unserved)
   local problem = run.problems[1]
-  if timeline.effective(run)[1] and is_control_stuck(run) then
+  if timeline.effective(run)[1] and is_control_stuck(run, unserved) then
     problem.needs_no_fault = true
     problem.summary = problem.summary .. "; the same run without faults gets stuck too"
   end
-  if run.unserved and (problem.needs_no_fault or timeline.is_fault_free(run)) then
-    wait_for_timer(run, run.unserved)
+  if unserved and (problem.needs_no_fault or timeline.is_fault_free(run)) then
+    return wait_for_timer(run, unserved)
   end
-  return not run.problems[1]
+  return {}
 end
-
-return { attempt = attempt }

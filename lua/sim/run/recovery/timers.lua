@@ -4,6 +4,7 @@ local lists = require "sim.base.lists"
 
 local timers = {
   MAX = 3600, -- seconds; a longer timer stands for "never"
+  MAX_AWAITED = 600, -- seconds; no proof of a loss or a difference waits for a longer timer
   SLOW = 13, -- seconds; a shorter timer fires in an ordinary run anyway
   --- A long outage or wait should let a timer fire this many times, because a periodic clean-up may
   --- act on an item only after seeing it several times.
@@ -39,6 +40,20 @@ function timers.longest(list, limit)
     seconds = timer <= limit and math.max(seconds, timer) or seconds
   end
   return seconds
+end
+
+--- Returns the longest timer or time-out that the nodes have shown, up to a limit.
+---@param run sim.Run
+---@param limit number
+---@return number seconds
+function timers.longest_of(run, limit)
+  local all = timers.of(run)
+  for _, id in ipairs(run.opts.nodes) do
+    for _, wait in ipairs((select(3, run.world:timers(id)))) do
+      lists.append(all, { wait.left_us and wait.left_us / 1e6 })
+    end
+  end
+  return timers.longest(all, limit)
 end
 
 --- Returns the longest timer of at most `limit` seconds, rounded up; nil if it is shorter than

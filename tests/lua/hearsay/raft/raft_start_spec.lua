@@ -3,7 +3,7 @@
 
 local lists = require "sim.base.lists"
 local options = require "sim.options"
-local runner = require "sim.run.runner"
+local runs = require "sim.run"
 local testing = require "hearsay.testing"
 
 local SCRIPT = "challenges/lin_kv.lua"
@@ -28,7 +28,7 @@ describe("a new durable group whose first request meets a partition", function()
   it("skips the survey under Maelstrom, whose init proves that the group is new", function()
     local opts = options.describe({ SCRIPT, "--disk", "--time-limit", "2", "--rate", "50",
       "--seed", "1", "--nemesis", "partition", "--nemesis-interval", "100" })
-    local run = assert(runner.run(opts))
+    local run = assert(runs.make(opts))
     assert.is_true(run.faults[1].from_us < 1000 and run.faults[1].to_us >= 2e6)
     assert.truthy(lists.find(run.history, function(op) return op.outcome == "ok" end))
   end)
@@ -38,7 +38,7 @@ describe("the simulator", function()
   -- Whether the nodes have elected a leader before any client has asked them.
   local function elects_unasked(...)
     local opts = options.describe({ SCRIPT, "--rate", "0", "--time-limit", "2", ... })
-    local run = assert(runner.run(opts))
+    local run = assert(runs.make(opts))
     return run.counts.servers.sent > 0
   end
 

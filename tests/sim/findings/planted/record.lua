@@ -4,11 +4,11 @@
 local lists = require "sim.base.lists"
 local options = require "sim.options"
 local recording = require "sim.run.recording"
-local runner = require "sim.run.runner"
+local runs = require "sim.run"
 
 local opts = options.describe({ ... })
 if recording.has_scripts(opts) then
-  local plain = assert(runner.run(opts))
+  local plain = assert(runs.make(opts))
   local recorded = assert(recording.repeat_run(plain))
   local _, limits = recorded.world:steps()
   local low_memory = lists.find(plain.faults, function(one) return one.fault == "low-memory" end)

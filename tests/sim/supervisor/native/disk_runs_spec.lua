@@ -4,7 +4,7 @@
 local kinds = require "sim.base.kinds"
 local lab = dofile("tests/sim/supervisor/native/lab.lua")
 local options = require "sim.options"
-local runner = require "sim.run.runner"
+local runs = require "sim.run"
 local stage = require "sim.run.stage"
 
 local LOAD = [==[--time-limit 4 --load '[[0.5,0,"add",1],[1.5,0,"add",2]]' ]==]
@@ -15,7 +15,7 @@ local function describe_run(line)
 end
 
 local function run(line)
-  return assert(runner.run(describe_run(LOAD .. line)))
+  return assert(runs.make(describe_run(LOAD .. line)))
 end
 
 describe("the disk of a server", function()
@@ -78,7 +78,7 @@ describe("the disk of a server", function()
 
   it("says that the load has not begun while a node is not ready", function()
     local seen
-    runner.run(describe_run("way=never-ready --time-limit 2"), function(world, _, get_run)
+    runs.make(describe_run("way=never-ready --time-limit 2"), function(world, _, get_run)
       world:after(5, function() seen = { stage.of(get_run()) } end)
     end)
     assert.same({ 0, "the load has not begun: n0 is not ready" }, seen)

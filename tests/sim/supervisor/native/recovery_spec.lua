@@ -48,6 +48,12 @@ describe("a service", function()
     assert.matches("accepts a new add", headline)
   end)
 
+  it("must keep the values of probes, even if it refuses some of the last reads", function()
+    assert.same({ "INVALID", "history" },
+      (test("mode=forgets --time-limit 4 --recovery 90 --outlast-timers")))
+    assert.matches('"probe":true', sh:read("store/latest/history.jsonl"))
+  end)
+
   it("must answer as many requests as without the faults, in time", function()
     local options = " --rate 10 --time-limit 4 --faults kill@2-3 --recovery 30"
     local verdict, headline = test("mode=poisoned" .. options)

@@ -9,7 +9,7 @@ local draw = require "sim.explore.draw"
 local lab = dofile("tests/sim/supervisor/native/lab.lua")
 local plans = require "sim.explore.plan"
 local policy = require "sim.verdict.policy"
-local runner = require "sim.run.runner"
+local runs = require "sim.run"
 local calibration = require "sim.calibration"
 local verdicts = require "sim.show.verdict"
 
@@ -34,7 +34,7 @@ local function mark_of(case, mistake)
     local item = assignment.strategy.item and assignment.strategy.item(plan, assignment.index)
     if item and item.column .. " of " .. item.role == case.cell
       and (item.variation or ""):find(case.value) then
-      local run = assert(runner.run(draw(line.run, seed, plan)))
+      local run = assert(runs.make(draw(line.run, seed, plan)))
       local _ <close> = run.world
       local verdict = verdicts.of(run, decide(run.findings, policy.of(run, "search")))
       return cells.mark_of(verdict, cells.aftermath(run), item.window.name)

@@ -6,7 +6,7 @@ local journal = require "sim.diagnosis.journal"
 local lists = require "sim.base.lists"
 local options = require "sim.options"
 local printer = require "sim.options.printer"
-local runner = require "sim.run.runner"
+local runs = require "sim.run"
 local scenario = require "sim.shrink.scenario"
 local schedule = require "sim.nemesis.schedule"
 
@@ -16,7 +16,7 @@ local PAXOS = "challenges/examples/caspaxos.lua --node-count 3 --latency 5 "
 
 local function run_of(opts)
   opts = type(opts) == "string" and options.describe(lists.matches(opts, "%S+")) or opts
-  return assert(runner.run(opts, function(world) world:journal() end))
+  return assert(runs.make(opts, function(world) world:journal() end))
 end
 
 describe("a fault of one message", function()
@@ -182,7 +182,7 @@ describe("the load", function()
 
   it("is refused if the workload cannot draw it", function()
     local function why(words)
-      return select(2, runner.run(options.describe(lists.matches(words, "%S+"))))
+      return select(2, runs.make(options.describe(lists.matches(words, "%S+"))))
     end
     assert.matches("echo cannot read back", why("challenges/echo_1.lua --read-back 1"))
     assert.matches("echo has none", why("challenges/echo_1.lua --load-style write-once"))

@@ -6,7 +6,7 @@ local options = require "sim.options"
 local schedule = require "sim.explore.schedule"
 local draw = require "sim.explore.draw"
 local plans = require "sim.explore.plan"
-local runner = require "sim.run.runner"
+local runs = require "sim.run"
 local scenario = require "sim.shrink.scenario"
 local traits = require "sim.calibration.traits"
 
@@ -17,7 +17,7 @@ local function describe_run(line)
 end
 
 local function run(opts)
-  local done = assert(runner.run(type(opts) == "string" and describe_run(opts) or opts))
+  local done = assert(runs.make(type(opts) == "string" and describe_run(opts) or opts))
   local _ <close> = done.world
   return done, done.world:facts("claim")
 end

@@ -9,12 +9,12 @@ local options = require "sim.options"
 local policy = require "sim.verdict.policy"
 local reasons = require "sim.show.account.reasons"
 local records = require "sim.record"
-local runner = require "sim.run.runner"
+local runs = require "sim.run"
 local sorted = require "hearsay.sorted"
 local wordings = require "sim.show.account.wordings"
 
 local function run_of(...)
-  local run = assert(runner.run(options.describe({ "--time-limit", "2", ... })))
+  local run = assert(runs.make(options.describe({ "--time-limit", "2", ... })))
   local _ <close> = run.world
   return run
 end

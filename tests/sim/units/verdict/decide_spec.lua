@@ -132,7 +132,7 @@ end)
 it("a verdict and its decision are frozen, also when they come from another thread", function()
   local verdicts = require "sim.show.verdict"
   local opts = require("sim.options").describe({ "challenges/echo_1.lua", "--time-limit", "1" })
-  local run = assert(require("sim.run.runner").run(opts))
+  local run = assert(require("sim.run").make(opts))
   for _, verdict in ipairs({ run.decision, verdicts.of(run), verdicts.plain(verdicts.of(run)),
     verdicts.new("VALID", "valid", ""), verdicts.with(verdicts.of(run), { mark = "INVALID" }),
     require("sim.batch").run({ opts })[1].verdict }) do

@@ -56,7 +56,7 @@ def is_unlucky():
         is_first = address.endswith(".1")
         is_active = is_first != is_restart and (is_first or mode == "swaps")
         return not is_active and requests % 5 > 1
-    return mode == "flaky" and requests % 5 < 2
+    return mode in ("flaky", "forgets") and requests % 5 < 2
 
 
 class Handler(BaseHTTPRequestHandler):
@@ -78,6 +78,8 @@ class Handler(BaseHTTPRequestHandler):
         jobs = [line.split() for line in os.pread(log, 1 << 20, 0).splitlines()]
         if mode == "garbage" and is_restart and time.time() < started + 15:
             return self.answer(200, [999999])
+        if mode == "forgets" and time.time() > started + 80:  # long after the final reads
+            jobs = jobs[:-1]
         self.answer(200, [int(job) for job, due in jobs if float(due) <= time.time()])
 
     def answer(self, status, value):

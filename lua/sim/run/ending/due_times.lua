@@ -7,15 +7,17 @@
 --- verdict, never makes a run pass, and leaves no trace in the record.
 
 local failure = require "sim.base.failure"
+local final_reads = require "sim.run.ending.final_reads"
 local interrupts = require "sim.base.interrupts"
 local lists = require "sim.base.lists"
-local own_workload = require "sim.run.settling.own_workload"
+local loop = require "sim.run.ending.loop"
+local open_wait = require "sim.run.ending.open_wait"
+local own_workload = require "sim.run.ending.own_workload"
 local records = require "sim.record"
 local results = require "sim.run.results"
-local settling = require "sim.run.settling"
 local timers = require "sim.run.recovery.timers"
 local timing = require "sim.record.timing"
-local watch_progress = require "sim.run.settling.watch_progress"
+local watch_progress = require "sim.run.ending.watch_progress"
 
 local due_times = {}
 
@@ -38,26 +40,30 @@ local function skip(run, seconds)
   run:wait(timing.QUIET, 2 * world:node_work())
 end
 
----@param run sim.Driver
----@param before table an earlier result of the checker
----@return boolean
-local function has_improved(run, before)
-  local after = own_workload.result_now(run)
-  return after["valid?"] == true or settling.extent(after) < settling.extent(before)
-end
-
 -- Skips time until the slow timers have fired often enough, and the calls make no more progress.
 -- Returns how many seconds it has skipped, if that leaves the failure unproven.
 --
 -- The probes of --recovery may have changed the result since the verdict, so this gets it anew.
 ---@param run sim.Driver
+---@param round sim.EndRound? the round that counts
 ---@return integer?
-local function seconds_that_help(run)
-  local before = own_workload.result_now(run)
+local function seconds_that_help(run, round)
+  local function result_now()
+    round = loop.begin_round(run, "check", round)
+    if own_workload.reads_again(run) then
+      final_reads.again(run, round)
+    end
+    return own_workload.check(run, round)
+  end
+  local before = result_now()
   if before["valid?"] ~= false then
     return nil
   end
-  local timer = settling.longest_timer(run, own_workload.REACH)
+  local function has_improved()
+    local after = result_now()
+    return after["valid?"] == true or open_wait.extent(after) < open_wait.extent(before)
+  end
+  local timer = timers.longest_of(run, own_workload.REACH)
   local seconds, count = math.ceil(math.max(timers.MAX, timer)), 0
   local min_count = timer >= timers.SLOW and timers.FIRINGS or 1
   local has_advanced = watch_progress(run)
@@ -66,29 +72,30 @@ local function seconds_that_help(run)
     skip(run, seconds)
     count, is_advancing = count + 1, has_advanced()
   until count >= (is_advancing and MAX_SKIPS or min_count)
-  if is_advancing or has_improved(run, before) then
+  if is_advancing or has_improved() then
     return count * seconds
   end
-  local longest = math.ceil(settling.longest_timer(run, LONGEST_SKIP))
+  local longest = math.ceil(timers.longest_of(run, LONGEST_SKIP))
   if longest <= seconds then
     return nil
   end
   skip(run, longest) -- only once, since the simulator's own checks run in each second
-  return has_improved(run, before) and count * seconds + longest or nil
+  return has_improved() and count * seconds + longest or nil
 end
 
 --- Returns the record of a run, in which a failure is undecided if skipping time reduces it.
 ---@param run sim.Driver a run in virtual time
 ---@param record sim.Run
+---@param counted sim.EndRound? the round that counts
 ---@return sim.Run
-function due_times.review(run, record)
-  local wait = run.settled
+function due_times.review(run, record, counted)
+  local wait = record.wait
   if not wait or wait.busy or wait.needs_reads or record.interrupted or record.problems[1]
     or run.opts.engine.server then
     return record
   end
   record.was_judged_undisturbed = not interrupts.is_pending()
-  local skipped = failure.catch(seconds_that_help, run)
+  local skipped = failure.catch(seconds_that_help, run, counted)
   if not skipped then
     return record
   end

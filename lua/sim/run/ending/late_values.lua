@@ -1,0 +1,167 @@
+--- Waits for the values that a run's history lacks, only to explain that failure. The run goes on,
+--- and repeats its final reads and those of --converge until they lack nothing. The verdict on the
+--- history stands. If the values have come, sim.run.follow_up asks for the proof.
+
+local convergence = require "sim.checkers.convergence"
+local converge = require "sim.run.recovery.converge"
+local crashes = require "sim.program.crashes"
+local detect_defects = require "sim.verdict.detect.defects"
+local detect_history = require "sim.verdict.detect.history"
+local failure = require "sim.base.failure"
+local final_reads = require "sim.run.ending.final_reads"
+local finding = require "sim.verdict.finding"
+local interrupts = require "sim.base.interrupts"
+local lacks = require "sim.run.ending.lacks"
+local lists = require "sim.base.lists"
+local open_wait = require "sim.run.ending.open_wait"
+local own_workload = require "sim.run.ending.own_workload"
+local records = require "sim.record"
+local results = require "sim.run.results"
+local rounds = require "sim.record.rounds"
+local script_errors = require "sim.diagnosis.script_errors"
+local stale = require "sim.services.stale"
+local timing = require "sim.record.timing"
+
+--- The result of the wait for missing values.
+---@class sim.Lateness
+---@field wait sim.LongerWait
+---@field arrival sim.LateArrival? set if later reads have lacked nothing
+
+local late_values = {}
+
+local PASSED = { ["valid?"] = true, ["by-f"] = {} } -- stands for the checkers that need no look
+
+-- Returns the findings of the checkers that may only mean that values are missing.
+---@param record sim.Run
+---@param checked sim.CheckedWorkload
+---@return sim.Finding[]
+local function lacks_in(record, checked)
+  local all = { workload = checked.result, details = checked.details, stats = PASSED,
+    availability = PASSED,
+    converged = record.contents and convergence.check(record.contents, record.rules.contents.noun) }
+  local findings = {}
+  ---@type sim.Report
+  local function report(code, seen)
+    table.insert(findings, finding.new(code, seen))
+  end
+  detect_history(record, report, all)
+  detect_defects(record, report, all)
+  return lists.filter(findings, lacks.may_be)
+end
+
+--- A failure that more time may explain.
+---@class sim.Lack
+---@field record sim.Run
+---@field counted sim.EndRound?
+---@field checked sim.CheckedWorkload
+---@field findings sim.Finding[] the findings that may only mean that values are missing
+
+-- Waits until the reads lack nothing, and returns the result.
+---@param run sim.Driver
+---@param lack sim.Lack
+---@param max_wait integer? see sim.RunHow
+---@return sim.Lateness
+local function wait(run, lack, max_wait)
+  local is_in_history = run.rules.final
+    and lists.find(lack.findings, function(found) return found.code ~= "diverged" end)
+  ---@type sim.Look
+  local function look(round, previous)
+    if previous and is_in_history then
+      final_reads.again(run, round)
+      round.checked = results.check_workload(rounds.view(lack.record, round))
+    end
+    local checked = round.checked or lack.checked
+    round.is_read, round.extent = true, open_wait.extent(checked.result)
+    if not previous then
+      round.lacks_values = true
+      return false
+    end
+    round.contents = lack.record.contents and converge.read(run, run.timeout)
+    local record = records.extend(lack.record,
+      { history = round.history, contents = round.contents, wait = false })
+    round.is_last = not (is_in_history and checked.result["valid?"] == false)
+      and not lacks_in(record, checked)[1]
+    return round.is_last
+  end
+  local settled = open_wait.run(run, { role = "explanation", follows = lack.counted, look = look,
+    is_decisive = function() return run.opts.recovery ~= nil end, max_seconds = max_wait,
+    deadlines = { timing.back_off(run), run.opts.recovery } })
+  return { wait = open_wait.in_vain(run, settled), arrival = rounds.arrival(run, "explanation") }
+end
+
+-- Returns the findings for which a run should wait, or nil if it should not.
+---@param run sim.Run
+---@param findings sim.Finding[]
+---@return sim.Finding[]?
+local function worth_a_wait(run, findings)
+  local first = lists.find(findings, lacks.may_be)
+  local has_waited = first and first.code ~= "diverged" and own_workload.reads_again(run)
+  return not has_waited and lacks.values(run, first) and lists.filter(findings, lacks.may_be) or nil
+end
+
+-- Describes the first uncaught error in the nodes' logs.
+---@param run sim.Driver
+---@return string?
+local function script_error(run)
+  for _, id in ipairs(run.opts.nodes) do
+    local count, first = crashes.find(run.world:unexcused_log(id))
+    if count > 0 and script_errors.is_proven(run, id) then
+      return ("script error on %s: %s"):format(id, first)
+    end
+  end
+  return nil
+end
+
+--- Whether a run must wait for missing values before its probes, if it lacks any. A run with a
+--- script error has failed in any case, so it does not wait.
+---@param run sim.Driver
+---@param found sim.Found
+---@return boolean
+function late_values.precedes_probes(run, found)
+  return run.opts.recovery ~= nil and run.opts.engine.is_virtual and not run.is_control
+    and (run.rules.final or found.contents) ~= nil and not script_error(run)
+end
+
+--- Waits for the values that a run lacks, if it lacks any. Raises a failure if the run ends.
+---@param run sim.Driver
+---@param found sim.Found
+---@param checked sim.CheckedWorkload
+---@param max_wait integer? see sim.RunHow
+---@return sim.Lateness?
+function late_values.before_probes(run, found, checked, max_wait)
+  local record = records.freeze(run, found)
+  record.results = { workload = checked.result }
+  record.stale_reads = stale.blame(run.cluster.stale_answers or {}, record)
+  local findings = worth_a_wait(record, lacks_in(record, checked))
+  return findings and wait(run,
+    { record = record, counted = found.counted, checked = checked, findings = findings }, max_wait)
+end
+
+--- Waits for the values that a judged run lacks. Its record stays valid if the wait fails. Servers
+--- get no such wait, because it would take minutes. Nor do nodes whose bug the run has shown.
+---@param run sim.Driver
+---@param record sim.Run
+---@param counted sim.EndRound?
+---@return sim.Lateness?
+function late_values.after_verdict(run, record, counted)
+  local has_proven_bug = finding.first(record.findings, "script error")
+    or finding.first(record.findings, "endless retries")
+  local findings = not (record.interrupted or record.problems[1] or has_proven_bug
+    or run.opts.engine.server) and worth_a_wait(record, record.findings)
+  if not findings then
+    return nil
+  end
+  record.was_judged_undisturbed = not interrupts.is_pending()
+  local checked = { result = record.results.workload, details = record.details.workload }
+  local lateness, message = failure.catch(wait, run,
+    { record = record, counted = counted, checked = checked, findings = findings })
+  local crash = message or script_error(run)
+  if message and (interrupts.is_pending() or select(2, run.world:ending())) then
+    return { wait = { gap = "interrupted" } }
+  elseif crash then
+    return { wait = { seconds = timing.after_load(run, run:time_us()), crash = crash } }
+  end
+  return lateness
+end
+
+return late_values
