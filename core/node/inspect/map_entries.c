@@ -1,6 +1,6 @@
 #include "node/inspect/map_entries.h"
 
-#include "node/inspect/snapshot.h"
+#include "node/inspect/raw_field.h"
 
 #include <stdlib.h>
 
@@ -14,7 +14,7 @@ enum { MAX_CELLS = 1000 }; /* for each key */
 static int to_field(lua_State *L, const char *name)
 {
   if (lua_istable(L, -1))
-    (void)snapshot_push_field(L, name);
+    (void)raw_field_push(L, name);
   else
     lua_pushnil(L);
   lua_remove(L, -2);
@@ -38,12 +38,12 @@ struct cell {
 static struct cell take_cell(lua_State *L)
 {
   struct cell cell;
-  (void)snapshot_push_field(L, "text");
+  (void)raw_field_push(L, "text");
   cell.text = pop_string(L);
-  (void)snapshot_push_field(L, "life");
+  (void)raw_field_push(L, "life");
   (void)to_field(L, "name");
   cell.writer = pop_string(L);
-  (void)snapshot_push_field(L, "time");
+  (void)raw_field_push(L, "time");
   cell.time = lua_tointeger(L, -1);
   lua_pop(L, 1);
   (void)to_field(L, "next");
@@ -115,7 +115,7 @@ void map_entries_begin(struct map_entries *m, lua_State *L)
     m->result = -1;
     return;
   }
-  (void)snapshot_push_field(L, "store");
+  (void)raw_field_push(L, "store");
   if (to_field(L, "kinds") == LUA_TTABLE)
     begin_kind(m, VALUE);
 }

@@ -2,6 +2,7 @@
 
 #include "base/hash.h"
 #include "node/inspect/map_entries.h"
+#include "node/inspect/raw_field.h"
 #include "node/tasks/timer_data.h"
 #include "script/frames.h"
 #include "script/lazy.h"
@@ -38,17 +39,6 @@ static uint64_t address_of(lua_State *L, int index)
 static const char *string_at(lua_State *L, int index)
 {
   return lua_type(L, index) == LUA_TSTRING ? lua_tostring(L, index) : "";
-}
-
-int snapshot_push_field(lua_State *L, const char *name)
-{
-  for (lua_pushnil(L); lua_next(L, -2) != 0; lua_pop(L, 1))
-    if (strcmp(string_at(L, -2), name) == 0) {
-      lua_remove(L, -2);
-      return lua_type(L, -1);
-    }
-  lua_pushnil(L);
-  return LUA_TNIL;
 }
 
 static bool has_our_prefix(const char *name)
@@ -101,7 +91,7 @@ static uintptr_t classify_table(lua_State *L)
     return CLASS_DICT;
   if (!is_code)
     return CLASS_DATA;
-  (void)snapshot_push_field(L, "__name");
+  (void)raw_field_push(L, "__name");
   const bool is_map = strcmp(string_at(L, -1), "hearsay.map") == 0;
   lua_pop(L, 1);
   return is_map ? CLASS_MAP : CLASS_CODE;
@@ -152,9 +142,9 @@ static bool is_masked(lua_State *L)
 {
   if (!lua_getmetatable(L, -1))
     return false;
-  const bool has_text = snapshot_push_field(L, "__tostring") != LUA_TNIL;
+  const bool has_text = raw_field_push(L, "__tostring") != LUA_TNIL;
   lua_pop(L, 1);
-  (void)snapshot_push_field(L, "__name");
+  (void)raw_field_push(L, "__name");
   const bool is_ours = has_our_prefix(string_at(L, -1));
   lua_pop(L, 2);
   return has_text && !is_ours;

@@ -78,9 +78,6 @@ bool snapshot_is_code(const struct snapshot *s);
 /* Returns whether a snapshot has exactly the fields of a message: src, dest and body. */
 bool snapshot_is_message(const struct snapshot *s);
 
-/* As lua_getfield on the table at the top, but it calls no metamethod and creates no string. */
-int snapshot_push_field(lua_State *L, const char *name);
-
 void snapshot_context_free(struct snapshot_context *c);
 void snapshot_free(struct snapshot *s);
 

@@ -1,6 +1,7 @@
 #include "sim/recorder/variables.h"
 
 #include "base/hash.h"
+#include "node/inspect/raw_field.h"
 #include "script/frames.h"
 
 #include <lauxlib.h>
@@ -274,8 +275,8 @@ static void take_globals(struct search *s)
   lua_pushglobaltable(L);
   take_fields(s, "", of_lua);
   lua_pushvalue(L, LUA_REGISTRYINDEX);
-  if (snapshot_push_field(L, LUA_LOADED_TABLE) == LUA_TTABLE &&
-      snapshot_push_field(L, "hearsay") == LUA_TTABLE)
+  if (raw_field_push(L, LUA_LOADED_TABLE) == LUA_TTABLE &&
+      raw_field_push(L, "hearsay") == LUA_TTABLE)
     take_fields(s, "node.", of_node);
   lua_settop(L, s->found->base + s->holders);
 }
