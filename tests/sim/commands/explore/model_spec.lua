@@ -115,6 +115,16 @@ for line in sys.stdin:
     assert.matches("ran out of budget", found.headline)
   end)
 
+  it("never passes a search in which that has happened in one seed", function()
+    local found = results("explore --seeds 40 bug=false" .. with([[local draw = workload.generator
+      function workload.generator(opts, random)
+        require("sim.checkers.model").budget = opts.seed == 2 and -1 or 1e6
+        return draw(opts, random)
+      end]]))
+    assert.same({ "DOUBT", 1 }, { found[KEY].mark, found["unknown-count"] })
+    assert.matches("in seed 2, the model's search ran out of budget", found[KEY].headline)
+  end)
+
   it("has its mistakes shown with their lines", function()
     assert.matches("model.step must be a function",
       sim("test" .. with("workload.model.step = nil")).err)
