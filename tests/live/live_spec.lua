@@ -97,6 +97,26 @@ describe("./live", function()
     assert.equal(5, json.decode(ask("two", "lin-kv", '{"type": "read", "key": "k"}').out).value)
   end)
 
+  it("is judged by a workload's model", function()
+    start("model", "./node challenges/unique_ids_2.lua", "--allow-faults")
+    wait_for("model")
+    local function verdict(fits)
+      local workload = sh:write("ids.lua", ([[
+        local workload = require("sim.workloads").from_fields { generate = {} }
+        workload.model = { init = function() return {} end,
+          key = function(op) return op.result and tostring(op.result.id) or "unknown" end,
+          step = function(state, op)
+            state.count = (state.count or 0) + 1
+            return not op.result or state.count == %d
+          end }
+        return workload]]):format(fits))
+      local ran = sh:run(("./sim test --live %s/model -w %s --rate 20 --time-limit 1 --json "
+        .. "--store %s"):format(url, workload, sh:path("store")))
+      return assert(json.decode(ran.out), ran.err).workload["valid?"]
+    end
+    assert.same({ true, false }, { verdict(1), verdict(2) })
+  end)
+
   it("is judged by what it does after a late reply, too", function()
     local script = sh:write("late.lua", [[
       local node = require "hearsay"
