@@ -85,7 +85,7 @@ function machines.text(v, depth)
   for key, field in next, v do
     if not items[key] then
       local name = type(key) == "string" and key:match("^[%a_][%w_]*$")
-      fields[#fields + 1] = (name or "[" .. machines.text(key, depth) .. "]") .. "="
+      fields[#fields + 1] = (name or ("[%s]"):format(machines.text(key, depth))) .. "="
         .. machines.text(field, depth)
     end
   end
@@ -93,7 +93,7 @@ function machines.text(v, depth)
   return "{" .. table.concat(table.move(fields, 1, #fields, #items + 1, items), ", ") .. "}"
 end
 
----@private
+--- Returns the one sim.ModelState for all tables that equal this one.
 ---@param state table
 ---@return sim.ModelState
 function Machine:intern(state)

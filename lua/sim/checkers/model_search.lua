@@ -186,7 +186,8 @@ function Search:try_known(c)
     end
   end
   for i = #options, 1, -1 do
-    self:push_change(c, options[i], assert(self.machine:after(c.state, options[i].kind)))
+    local state = self.machine:after(c.state, options[i].kind) --[[@as sim.ModelState]]
+    self:push_change(c, options[i], state)
   end
 end
 
@@ -200,7 +201,7 @@ function Search:try_unknown(c)
     local entry = lists.find(group, function(one) return byte(c.used, one.slot) ~= ONE end)
     local state = entry and entry.since <= c.at and self.machine:after(c.state, entry.kind)
     self.machine:spend(2)
-    if state and state ~= c.state then
+    if entry and state and state ~= c.state then
       self:push_change(c, entry, state)
     end
   end

@@ -108,5 +108,5 @@ end
 return setmetatable({}, { __index = function(_, name)
   local workload = workloads.get(name)
   local own = setmetatable(workload.words or {}, { __index = GENERAL })
-  return workload.model and with_model(own) or own
+  return workload.has_model and with_model(own) or own
 end })

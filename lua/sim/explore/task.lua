@@ -210,7 +210,7 @@ local function outcome_of(run, summary)
     outcome.doubt = ("%s. That run had a latency of %g ms; the challenge has none"):format(
       outcome.doubt, run.opts.latency)
   end
-  local undecided = run.rules.model and finding.first({ decision.cause }, "undecided")
+  local undecided = run.rules.has_model and finding.first({ decision.cause }, "undecided")
   if undecided then -- a race makes the model's search slow, so this seed may hide one
     outcome.doubt = headline.phrase(undecided, run)
   end

@@ -191,7 +191,8 @@ end
 ---@return string?
 local function own_checkers_failure(run)
   local found = extension.is_file(run.workload) and finding.first({ run.decision.cause }, "history")
-  local is_own = found and not (run.rules.model and assert(found.evidence.result).model.witness)
+  local is_own = found
+    and not (run.rules.has_model and assert(found.evidence.result).model.witness)
   return is_own and accounts.of(run).headline or nil
 end
 

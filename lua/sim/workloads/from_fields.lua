@@ -139,7 +139,8 @@ local function find_matches(fields, object, remember)
     local field_type = type_of(fields[name])
     for _, other in ipairs(field_type and object[name] == nil and sorted.keys(object) or {}) do
       local value = object[other]
-      if not (other == "type" or fields[other] or is_table(value)) and field_type.has(value) then
+      local is_candidate = not (other == "type" or fields[other] or is_table(value))
+      if is_candidate and assert(field_type).has(value) then
         if reply_values.are_related(name, other) then
           remember("related name", { [name] = value })
         elseif type(value) == "string" then

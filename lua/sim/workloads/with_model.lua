@@ -22,11 +22,16 @@ local function inspect(model)
   end
 end
 
---- Changes a workload that has a model. Raises if the model lacks a function.
+--- Changes a workload that has a model, and sets `has_model`. Raises if the model lacks a function.
+--- Beside a `check`, a field `model` that looks nothing like a model is the user's own.
 ---@param workload table
 return function(workload)
   local model, check, has_too_little = workload.model, workload.check, workload.has_too_little
+  if model == nil or check and not (type(model) == "table" and (model.init or model.step)) then
+    return
+  end
   inspect(model)
+  workload.has_model = true
   if not check and workload.checks_probes == nil then
     workload.checks_probes = true
   end

@@ -108,6 +108,12 @@ for line in sys.stdin:
     assert.same({ "own error", found.stats.count }, { found[KEY].headline, found.workload.count })
   end)
 
+  it("leaves alone a field of that name which a checker keeps for itself", function()
+    assert.equal("own error", results("test" .. with([[workload.model = "strict"
+      workload.check = function() return { errors = { "own error" }, ["valid?"] = false } end]])
+      .. BUSY)[KEY].headline)
+  end)
+
   it("never passes a run on which its search has run out of budget, however short", function()
     local found = results("test" .. with('require("sim.checkers.model").budget = -1')
       .. [=[--no-report --load '[[0,0,"usage",{"user":"a"}]]']=])[KEY]
