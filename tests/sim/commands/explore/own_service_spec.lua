@@ -7,7 +7,7 @@ local sh = shell.open(teardown)
 
 local function sim(words)
   local ran = sh:run(sh.root .. "/sim " .. words, { cwd = sh.folder })
-  return (ran.out .. ran.err):gsub("%s+", " "), ran.status
+  return ran.out:gsub("%s+", " "), ran.status
 end
 
 sh:write("put.lua", 'return require("sim.workloads").from_fields { put = { key = "string" } }')

@@ -96,7 +96,11 @@ describe("the check of a model", function()
   end)
 
   it("agrees with trying all orders, for many more histories #slow", function()
-    compare_with_all_orders(301, 8000)
+    compare_with_all_orders(301, 2000)
+  end)
+
+  it("agrees with trying all orders, for thousands more #full", function()
+    compare_with_all_orders(2001, 8000)
   end)
 
   it("lets a write of the present value take effect at its very end", function()
