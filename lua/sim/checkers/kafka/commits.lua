@@ -5,7 +5,8 @@
 --                        some nodes list the last offset that was read, and others the next one
 --   committed-backwards  a node lists an offset, and later a lower one or none
 --
--- Offset 0 and a missing key are the same, as for Maelstrom's client and in a map of Go.
+-- Offset 0 and a missing key are the same, as for Maelstrom's client and in a map of Go. So is -1,
+-- which Kafka itself lists for a key without a commit.
 --
 -- A node may keep the highest committed offset or the latest one, and nodes may hear of each
 -- other's commits late. So a listed offset may go back if a lower commit can have arrived after the
@@ -30,6 +31,11 @@ function commits.is_list(op)
   return op.f == "assign" and not op.value.seek_to_beginning
 end
 
+-- The offset that an operation lists for a key, if any.
+local function listed(op, key)
+  return op.result[key] == -1 and 0 or op.result[key]
+end
+
 -- The commits of each key, a list of {offset, from, to}. Each took effect between the events `from`
 -- and `to`.
 local function collect(history)
@@ -50,7 +56,7 @@ end
 -- Judges the offset that an operation lists, if any. `before` is the highest one that the node
 -- listed before, and `list` has the commits of the key.
 local function judge_key(op, key, before, list, errors)
-  local offset, highest, since = op.result[key], nil, math.huge
+  local offset, highest, since = listed(op, key), nil, math.huge
   for _, commit in ipairs(list) do
     if commit.from < op.complete_index then
       highest = math.max(highest or commit.offset, commit.offset)
@@ -81,7 +87,7 @@ local function highest_before(assigns, op, key)
   local highest
   for _, earlier in ipairs(assigns) do
     local offset = earlier.node == op.node and earlier.complete_index < op.invoke_index
-      and earlier.result[key]
+      and listed(earlier, key)
     if offset and (not highest or offset > highest.offset or offset == highest.offset
       and earlier.complete_index < highest.op.complete_index) then
       highest = { offset = offset, op = earlier }
@@ -148,7 +154,7 @@ function commits.lost_in_the_end(history)
     if op.final and op.outcome == "ok" and commits.is_list(op) then
       floors = floors or commits.floors(history)
       for _, key in ipairs(op.value.keys) do
-        if floors[key] and (op.result[key] or 0) < floors[key].offset then
+        if floors[key] and (listed(op, key) or 0) < floors[key].offset then
           lists.add(short, op.node .. " " .. key, case_of(key, floors[key].op, op))
         end
       end
@@ -196,7 +202,7 @@ function commits.lost(history, faults)
       local due_us = fault_free.due_before(op, faults)
       for _, key in ipairs(op.value.keys) do
         local first = first_of[key]
-        if first and first.complete_us <= due_us and (op.result[key] or 0) == 0
+        if first and first.complete_us <= due_us and (listed(op, key) or 0) == 0
           and not may_be_zero(by_key[key], first) then
           table.insert(cases, case_of(key, first, op))
         end

@@ -120,6 +120,8 @@ local cases = {
     { "true", "THREE; n2 poll a 3:1 5:2 7:3 commit a=7; n2 assign a; n2 assign a list a=3" },
     { "committed-above 1", "THREE; n2 poll a 3:1 5:2 7:3 commit a=7; n2 assign a list a=9" },
     { "committed-above 1", "THREE; n2 poll a 3:1 5:2 7:3; n2 assign a list a=3" },
+    { "true", "THREE; n2 poll a 3:1 5:2 7:3; n2 assign a list a=0; n2 assign a list a=-1" },
+    { "committed-backwards 1", "COMMITTED; n2 assign a list a=7; n2 assign a list a=-1" },
     { "committed-above 1", "THREE; n2 assign a list a=3; n2 poll a 3:1 5:2 7:3 commit a=7" },
     { "committed-above 1", "THREE; n2 poll a 3:1 5:2 7:3 commit b=7; n2 assign a list a=3" },
     { "true", "THREE; 50-90 n2 poll a 3:1 5:2 7:3 commit a=7; 60-70 n3 assign a list a=7" },
