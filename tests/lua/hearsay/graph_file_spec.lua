@@ -373,12 +373,22 @@ describe("a graph file", function()
   end)
 end)
 
+describe("a matrix with a column of row numbers", function()
+  reads("a.csv", {
+    { ",From,a,b,c\n0,a,0,20,110\n1,b,20,0,105\n2,c,110,105,0\n", "a~b:20 a~c:110 b~c:105" },
+    { ",rtt,a,b\n1,a,0,20\n2,b,20,0\n", "a~b:10" },
+    { ",a,b,c\n0,0,20,110\n1,20,0,105\n2,110,105,0\n", "a~b:20 a~c:110 b~c:105" },
+    { ",0,1,2\n0,0,5,9\n1,5,0,7\n2,9,7,0\n", "n0~n1:5 n0~n2:9 n1~n2:7" },
+  })
+end)
+
 describe("a link with several latencies", function()
   reads("a.dot", {
     { "graph { edge [latency=100]; a--b; b--c [rtt=10] }", "a~b:100 b~c:5" },
     { 'graph { edge [latency=100]; a--b ["max latency"=900] }', "a~b:100" },
-    { "graph { a--b [latency=5]; a--b [latency=50]; b--c [latency=9] }", "a~b:50 b~c:9",
-      "9 to 50 ms; a repeated link has its last latency, such as 50 ms from a to b" },
+    { "graph { a--b [latency=5]; a--b [latency=50]; b--c [latency=9] }", "a~b:5 b~c:9",
+      "5 to 9 ms; a repeated link has its lowest latency, such as 5 ms from a to b" },
+    { "graph { a--b [latency=50]; a--b [latency=5] }", "a~b:5" },
   })
   reads("a.graphml", {
     { [[<graphml><key id="l" for="edge" attr.name="latency"><default>7</default></key>

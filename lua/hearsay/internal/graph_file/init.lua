@@ -4,7 +4,7 @@
 --- These rules hold for the formats:
 ---
 --- - Every link works in both directions. It has its latency in both, unless the other direction
----   has its own. If a file repeats a link, the last latency applies.
+---   has its own. If a file repeats a link, the lowest latency applies.
 --- - A latency is one way and in milliseconds, unless its name or its value says otherwise.
 --- - A table has one separator, which its first line shows: a comma, a semicolon, a tab, a vertical
 ---   bar or spaces. If a list after a colon has commas, only they separate its names.

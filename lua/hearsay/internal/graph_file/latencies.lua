@@ -34,6 +34,8 @@ end
 
 ---@class hearsay.graph_file.Latencies
 ---@field edges sim.graph.Edge[] the links that have a latency
+---@field by_ends table<string, table<string, sim.graph.Edge>> the same links, by `from` and `to`
+---@field repeated? sim.graph.Edge the first link that has several latencies
 ---@field loops any[][] the arguments of `add` for each link from a node to itself
 ---@field ignored table<string, true> the names of the other fields
 ---@field field? hearsay.graph_file.Field
@@ -46,7 +48,7 @@ Latencies.__index = Latencies
 
 ---@return hearsay.graph_file.Latencies
 function Latencies.new()
-  return setmetatable({ edges = {}, loops = {}, ignored = {} }, Latencies)
+  return setmetatable({ edges = {}, by_ends = {}, loops = {}, ignored = {} }, Latencies)
 end
 
 --- Interprets a name such as "latencyMs" or "avg RTT (s)". Returns nil if it names no latency.
@@ -153,7 +155,14 @@ function Latencies:add(from, to, place, text, field)
   elseif self.dotted and self.has_commas then
     refuse(self.dotted, "a latency could have thousands or decimals; write 1200 or 1.2")
   end
-  self.field, self.edges[#self.edges + 1] = field, { from = from, to = to, latency = ms }
+  self.field, self.by_ends[from] = field, self.by_ends[from] or {}
+  local edge = self.by_ends[from][to]
+  if not edge then
+    edge = { from = from, to = to, latency = ms }
+    self.by_ends[from][to], self.edges[#self.edges + 1] = edge, edge
+  elseif edge.latency ~= ms then -- of two links between the same nodes, messages take the quicker
+    edge.latency, self.repeated = math.min(edge.latency, ms), self.repeated or edge
+  end
 end
 
 --- Returns the latencies from a node to itself, such as the diagonal of a matrix. They mean nothing
@@ -179,23 +188,14 @@ end
 ---@class (exact) hearsay.graph_file.Summary the range of the latencies that apply
 ---@field low number
 ---@field high number
----@field repeated sim.graph.Edge? the last line of a link that has several latencies
 
 ---@param edges sim.graph.Edge[]
 ---@return hearsay.graph_file.Summary
 local function summary_of(edges)
-  local last, summary = {}, { low = math.huge, high = 0 }
-  for i = #edges, 1, -1 do
-    local edge = edges[i]
-    last[edge.from] = last[edge.from] or {}
-    local later = last[edge.from][edge.to]
-    if not later then
-      last[edge.from][edge.to] = edge
-      summary.low = math.min(summary.low, edge.latency)
-      summary.high = math.max(summary.high, edge.latency)
-    elseif later.latency ~= edge.latency then
-      summary.repeated = later
-    end
+  local summary = { low = math.huge, high = 0 }
+  for _, edge in ipairs(edges) do
+    summary.low = math.min(summary.low, edge.latency)
+    summary.high = math.max(summary.high, edge.latency)
   end
   return summary
 end
@@ -210,13 +210,13 @@ function Latencies:note()
       :format(table.concat(names, '", "'))
   end
   self.summary = self.summary or summary_of(self.edges) -- each run of a search asks for the note
-  local low, high, twice = self.summary.low, self.summary.high, self.summary.repeated
+  local low, high, twice = self.summary.low, self.summary.high, self.repeated
   return ("latencies from %s%s: %s ms%s%s"):format(field.title,
     field.is_round_trip and ", halved for one way" or "",
     (low == high and "%g" or "%g to %g"):format(low, high),
     self.gap and ("; %s has none, so --latency applies there (default: 0 ms)")
       :format(math.type(self.gap) and "line " .. self.gap or self.gap) or "",
-    twice and ("; a repeated link has its last latency, such as %g ms from %s to %s")
+    twice and ("; a repeated link has its lowest latency, such as %g ms from %s to %s")
       :format(twice.latency, twice.from, twice.to) or "")
 end
 

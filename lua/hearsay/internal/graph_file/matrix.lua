@@ -168,12 +168,29 @@ local function field_of_cells(corner, line, has_bits)
   return { title = "its cells" }
 end
 
+-- pandas and R write the number of each row in a first column, which has no name. Returns the rows
+-- without such a column. If the other columns have numbers too, those are the names of the nodes.
+---@param rows hearsay.graph_file.Row[]
+---@return hearsay.graph_file.Row[]
+local function without_row_numbers(rows)
+  local head = rows[1]
+  if head[1] ~= "" or lists.find(head, is_whole)
+    or lists.find(rows, function(row) return row ~= head and not (is_whole(row[1]) and row[2]) end)
+  then
+    return rows
+  end
+  return lists.map(rows, function(row)
+    return table.move(row, 2, #row, 1, { line = row.line })
+  end)
+end
+
 --- Reads the rows, and returns whether they are a matrix.
 ---@param rows hearsay.graph_file.Row[]
 ---@param separator string
 ---@param graph hearsay.graph_file.Links
 ---@return boolean
 function matrix.read(rows, separator, graph)
+  rows = without_row_numbers(rows)
   local head, body, left, names = rows[1], table.move(rows, 2, #rows, 1, {}), 1, {}
   if has_names(head, body) then
     left, names = 2, named_columns(head, body)
