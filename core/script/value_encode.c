@@ -83,8 +83,8 @@ static int refuse_key(struct encoder *c, int key)
   static const char rule[] = "object keys must be strings, and arrays must be 1..n without holes";
   if (!lua_isinteger(c->L, key))
     return error_set(c->e, ": %s", rule);
-  return error_set(c->e, ": %s. The key %lld is an integer, so use tostring(key)", rule,
-                   (long long)lua_tointeger(c->L, key));
+  return error_set(c->e, ": %s. The key %lld is an integer, so send a list, or use tostring(key)",
+                   rule, (long long)lua_tointeger(c->L, key));
 }
 
 /* Explains why the table at `index` is not an array. A set of integers often looks like an array
@@ -105,7 +105,7 @@ static int refuse_array(struct encoder *c, int index)
     lua_pop(L, 1);
   return error_set(c->e,
                    ": arrays must be 1..n without holes, but this table has the key %lld and lacks "
-                   "the key %lld. If its integer keys have gaps, use tostring(key)",
+                   "the key %lld. Send a list without gaps, or use tostring(key)",
                    (long long)highest, (long long)hole);
 }
 

@@ -124,7 +124,7 @@ TEST(text_can_be_spliced_in)
 #define MIXED "an array that also has other keys, or holes (nil)"
 #define HOLE(has, lacks) \
   "arrays must be 1..n without holes, but this table has the key " #has \
-  " and lacks the key " #lacks ". If its integer keys have gaps, use tostring(key)"
+  " and lacks the key " #lacks ". Send a list without gaps, or use tostring(key)"
 
 TEST(an_error_names_the_path_to_the_value)
 {
@@ -143,11 +143,12 @@ TEST(an_error_names_the_path_to_the_value)
     {"{a={['\\xff']=1}}", "a: a key that is not valid UTF-8"},
     {"{a={[true]=1}}", "a: " BAD_KEYS},
     {"{[1.5]=1}", BAD_KEYS},
-    {"{[-1]=1}", BAD_KEYS ". The key -1 is an integer, so use tostring(key)"},
-    {"{x={[2]=1}}", "x: " BAD_KEYS ". The key 2 is an integer, so use tostring(key)"},
+    {"{[-1]=1}", BAD_KEYS ". The key -1 is an integer, so send a list, or use tostring(key)"},
+    {"{x={[2]=1}}",
+     "x: " BAD_KEYS ". The key 2 is an integer, so send a list, or use tostring(key)"},
     {"{1,[3]=3}", HOLE(3, 2)},
     {"{x={1,2,nil,4}}", "x: " HOLE(4, 3)},
-    {"{[0]=0,1}", BAD_KEYS ". The key 0 is an integer, so use tostring(key)"},
+    {"{[0]=0,1}", BAD_KEYS ". The key 0 is an integer, so send a list, or use tostring(key)"},
     {"{1,2,x=1}", MIXED},
     {"array{1,x=2}", MIXED},
     {"array{[2]=2}", HOLE(2, 1)},

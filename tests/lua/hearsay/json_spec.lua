@@ -44,7 +44,7 @@ describe("json.encode", function()
       { { ["\xff"] = 1 }, "a key that is not valid UTF%-8$" },
       { { [true] = 1 }, "object keys must be strings" },
       { { [2] = "b" }, "object keys must be strings, and arrays must be 1%.%.n without holes%. "
-        .. "The key 2 is an integer, so use tostring%(key%)$" },
+        .. "The key 2 is an integer, so send a list, or use tostring%(key%)$" },
       { { 1, 2, x = 3 }, "an array that also has other keys" },
       { json.array({ x = 3 }), "an array that also has other keys" },
       { { 1, 2, nil, 4 }, "has the key 4 and lacks the key 3%. .* use tostring%(key%)$" },
