@@ -268,6 +268,13 @@ local function warn(why)
   end
 end
 
+-- The test would pass on another graph than the one that it names.
+local function refuse_topology(why)
+  if why then
+    error("testing.start: " .. format.clean(why), 3)
+  end
+end
+
 --- Starts a cluster and initialises it.
 -- @tparam string script its source, or its path
 -- @tparam[opt] table options
@@ -348,9 +355,9 @@ function testing.start(script, options)
   if options.topology then
     send_topology(cluster)
     self.has_sent_topology = true
-    warn(spec_graphs.why_unused_option(self.world, options.topology))
+    refuse_topology(spec_graphs.why_unused_option(self.world, options.topology))
   end
-  warn(not why_unread
+  refuse_topology(not why_unread
     and spec_graphs.why_unused_argument(self.world, { script, table.unpack(args) }))
   for _, incident in ipairs(fidelity.find(cluster)) do
     io.stderr:write("hearsay.testing: warning: ", incident.kind, ": ", incident.node, ": ",

@@ -9,20 +9,18 @@ local spec_graphs = {}
 
 ---@type table<string, string|false> the answer for each command, since it takes a few short runs
 local known = {}
----@type table<string, true> the graphs that have their warning; a spec starts many clusters
-local is_reported = {}
 
---- Says so, once, if a script keeps its own graph after a topology message with a built-in one. The
+--- Says so if a script keeps its own graph after a topology message with a built-in one. The
 --- grid is exempt, since it is what Maelstrom sends to any script.
 ---@param world table
 ---@param topology any the option of testing.start
 ---@return string?
 function spec_graphs.why_unused_option(world, topology)
   local name = type(topology) == "string" and graphs.name_of(topology)
-  local found = name and name ~= "grid" and not is_reported[name] and declared.of(world)
+  local found = name and name ~= "grid" and declared.of(world)
   if found and found.is_own and found.name ~= name and not declared.is_set_aside(found) then
-    is_reported[assert(name)] = true
-    return ("the topology %s has no effect, since the script chooses its own graph"):format(name)
+    return ("the topology %s has no effect, since the script chooses its own graph. Remove that "
+      .. "option, or give the script the argument topology=%s"):format(name, name)
   end
   return nil
 end

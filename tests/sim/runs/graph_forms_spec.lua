@@ -68,7 +68,7 @@ end
 
 function HOSTS.spec(script)
   local has_started, nodes = pcall(testing.start, script,
-    { nodes = 5, topology = "line", strict = false })
+    { nodes = 5, topology = require("hearsay.topology").line(IDS), strict = false })
   if not has_started then
     return "", nodes
   end

@@ -256,6 +256,11 @@ describe("the argument topology=", function()
       assert.matches("Remove it from --mix",
         refusal(command .. " deaf.lua --mix 100%:topology=line"), 1, true)
     end
+    for script, options in pairs({ ["deaf.lua"] = { nodes = 5, args = { "topology=line" } },
+      ["gossip.lua"] = { nodes = 5, topology = "line" } }) do
+      assert.error_matches(function() testing.start(sh:path(script), options) end,
+        options.args and "does not take topology=" or "the topology line has no effect")
+    end
     assert.matches("does not take topology=", sim("console deaf.lua topology=line", "").err)
     assert.matches("the topology line has no effect",
       sim("console gossip.lua --topology line", "").err)
