@@ -80,8 +80,15 @@ local function defects_in(findings)
   return lists.filter(findings, function(found) return found.evidence.defect end)
 end
 
+-- A client discards a malformed reply, so the checker then misses whatever that reply had.
+---@param found sim.Finding
+---@return boolean
+local function is_malformed_reply(found)
+  return found.evidence.incident ~= nil and found.evidence.incident.kind == "malformed reply"
+end
+
 -- Returns the findings that the headline of an invalid run names: what ended or stalled the run,
--- the checker's verdict, and every other finding that fails the run.
+-- malformed replies, the checker's verdict, and every other finding that fails the run.
 ---@param draft sim.Draft
 ---@param known sim.RootCause? the cause that the headline names first; it is not repeated here
 ---@return sim.Finding[]
@@ -99,7 +106,7 @@ local function symptoms(draft, known)
   end)
   local refutations = in_part(failing, "history")
   local named = lists.append({ finding.fatal(findings) }, stalls_in(findings))
-  lists.append(named, refutations)
+  lists.append(lists.append(named, lists.filter(findings, is_malformed_reply)), refutations)
   if finding.fatal(findings) and ending.is_early(run) then -- the other findings are consequences
     return named
   end
