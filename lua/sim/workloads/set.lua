@@ -4,6 +4,8 @@
 
 local examples = require "sim.base.examples"
 local format = require "sim.base.format"
+local json = require "hearsay.json"
+local lists = require "sim.base.lists"
 local reads = require "sim.base.reads"
 local value = require "sim.base.value"
 local workloads = require "sim.workloads"
@@ -106,6 +108,19 @@ local function prove_lacking(result, proof)
   add_caveat(proof)
 end
 
+-- Clients add only numbers, so a list among the values is almost always a list of such values.
+local function describe_invented(values)
+  local nested = lists.filter(values, json.is_array)
+  if not nested[1] then
+    return format.list(values, INVENTED)
+  end
+  local texts = lists.map(nested, format.short)
+  table.sort(texts, function(a, b) return #a < #b or #a == #b and a < b end)
+  local example = lists.find(texts, function(text) return text ~= "[]" end) or texts[1]
+  return ("%s%s. A whole list was added as one value; merge it, or add each of its items."):format(
+    example, values[2] and ", and " .. format.count(#values - 1, "other value") or "")
+end
+
 local function defects(result, proof)
   prove_lacking(result, proof)
   if result["duplicated-count"] > 0 then
@@ -121,7 +136,7 @@ local function defects(result, proof)
     proof:defect("invented values",
       format.count(result["unexpected-count"], "value was", "values were")
       .. " read that nobody sent")
-    proof:row("Sent by no client", format.list(result.unexpected, INVENTED))
+    proof:row("Sent by no client", describe_invented(result.unexpected))
   end
   local refused = proof.details.refused
   if refused[1] then
