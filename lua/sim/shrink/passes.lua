@@ -224,6 +224,33 @@ local function back_to_generated_load(state)
   state.trials:try(state.generated)
 end
 
+-- A bug that needs many operations, such as one at the 100th order, often needs only one kind of
+-- them. That kind can stay generated, so the command remains short.
+---@type sim.Pass
+local function without_kinds(state)
+  local trials = state.trials
+  local best, run = trials.best, trials.run
+  renew_budget(state)
+  if not (trials:try(state.generated) and reduce.kinds(trials)) then
+    trials.best, trials.run = best, run
+    return
+  end
+  reduce.load_end(trials)
+  state.generated = trials.best
+  local count = #scenario.load_of(trials.run)
+  if count > #best.load then -- later passes may still make the explicit load short enough
+    trials.best, trials.run = best, run
+  elseif count > MAX_PRINTED then
+    state.generated = nil
+  else -- the load is short enough to list, and then it needs no --leave-out
+    trials.best = scenario.with_options(trials.best,
+      { ["leave-out"] = best.opts.leave_out or false })
+    if not reduce.explicit_load(trials) then
+      trials.best, state.generated = state.generated, nil
+    end
+  end
+end
+
 -- Removes operations together with their faults, and then faults alone.
 local STRETCHES = all {
   renew_budget,
@@ -282,6 +309,7 @@ local CHEAP = all {
   step(reduce.faults, 1, 0.1),
   step(reduce.load, 1, 0.2),
   first_singles,
+  when(IF.too_long_to_print, { without_kinds }),
   when(IF.adversary, { when(IF.faults, { STRETCHES, resample(FEW_OPERATIONS) }) }),
 }
 

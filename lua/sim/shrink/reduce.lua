@@ -138,6 +138,23 @@ function reduce.load_end(trials)
   trials.is_searched.load = failing - passing <= 1
 end
 
+--- Leaves whole kinds of operations out of a generated load. Returns whether any could go.
+---@param trials sim.Trials
+---@return boolean
+function reduce.kinds(trials)
+  local before, load = trials.best, scenario.load_of(trials.run)
+  local names = lists.distinct(lists.map(load, function(request) return request.f end))
+  local left = #names
+  for _, name in ipairs(names) do
+    local left_out = table.concat(lists.append({ trials.best.opts.leave_out }, { name }), ",")
+    if left > 1 and trials:try(scenario.with_options(trials.best,
+      { ["leave-out"] = left_out, operations = #load })) then
+      left = left - 1
+    end
+  end
+  return trials.best ~= before
+end
+
 --- Removes operations from an explicit load.
 ---@param trials sim.Trials
 ---@param attempts integer the number of seeds to try for each removal

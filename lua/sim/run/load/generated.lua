@@ -22,6 +22,12 @@ local FASTEST = 1000 -- operations/s, Maelstrom's top rate; at higher rates WAKI
 local DRAWS = 100 -- attempts to generate an operation that --leave-out does not exclude
 local CONTENTION_LATENCIES = 4 -- a competing operation starts at most this many latencies later
 
+---@param opts sim.Description
+---@return string[] # the operations of --leave-out
+local function left_out_by(opts)
+  return lists.matches(opts.leave_out or "", "[^,]+")
+end
+
 --- Returns an error message if the workload does not support the load that the options ask for.
 ---@param opts sim.Description
 ---@param name string the name of the workload
@@ -29,11 +35,15 @@ local CONTENTION_LATENCIES = 4 -- a competing operation starts at most this many
 function generated_load.why_not(opts, name)
   local rules = workloads.get(name)
   local styles = sorted.keys(rules.styles or {})
+  -- Like --load, --operations describes a shrunk run, which may lack any kind of operation.
+  local needed = lists.find(left_out_by(opts), function(f)
+    return not (rules.operations[f] and (rules.operations[f].is_optional or opts.operations))
+  end)
   if opts.read_back and not rules.read_back then
     return ("--read-back: the workload %s cannot read back a single write"):format(name)
-  elseif opts.leave_out and not (rules.operations[opts.leave_out] or {}).is_optional then
+  elseif needed then
     return ("--leave-out %s: the workload %s has no such optional operation")
-      :format(kinds.quote(opts.leave_out), name)
+      :format(kinds.quote(needed), name)
   elseif opts.load_style and not (rules.styles or {})[opts.load_style] then
     return ("--load-style %s: %s"):format(kinds.quote(opts.load_style), styles[1]
       and kinds.suggest(opts.load_style, styles) or ("the workload %s has none"):format(name))
@@ -62,15 +72,16 @@ function generated_load.generator(run)
   local generator = style and run.rules.styles[style] or run.rules.generator
   local generate, observe = mistakes.call_generator(run.rules, style or "generator", generator,
     run.workload_opts, randoms.stream(run.opts.seed, "operations"))
-  local left_out = run.opts.leave_out
-  if not left_out then
+  local left_out = left_out_by(run.opts)
+  if not left_out[1] then
     return generate, observe
   end
-  warnings.add(run.warnings, "checks off", left_out, nil, "the load leaves this operation out")
+  warnings.add(run.warnings, "checks off", table.concat(left_out, ", "), nil,
+    ("the load leaves %s out"):format(left_out[2] and "these operations" or "this operation"))
   return function(...)
     for _ = 1, DRAWS do
       local f, value = generate(...)
-      if f ~= left_out then
+      if not lists.contains(left_out, f) then
         return f, value
       end
     end

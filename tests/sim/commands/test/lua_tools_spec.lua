@@ -184,6 +184,8 @@ describe("a register without cas", function()
   it("still fails Maelstrom's load, and needs its reads", function()
     assert.matches("no cas succeeded", test("--bin 'register.lua lin' --rate 50").out)
     assert.matches("no such optional", test("--bin 'register.lua lin' --leave-out read").err)
+    assert.matches("leave%-out delete: .* no such optional",
+      test("--bin 'register.lua lin' --operations 9 --leave-out read,delete").err)
   end)
 end)
 
