@@ -8,6 +8,7 @@
 #include "sim/clock.h"
 #include "sim/network/network.h"
 #include "sim/observers/disk_calls.h"
+#include "sim/observers/resends.h"
 #include "sim/turn/turn.h"
 
 enum { QUOTED_BYTES = 400, MEMBER_GROUPS = 9 };
@@ -26,8 +27,7 @@ struct member_note {
 };
 
 struct member_vtable {
-  size_t bytes;   /* size of the struct that extends struct member; it starts as zeroes */
-  int has_engine; /* its node is a program in virtual time, whose messages are slow to simulate */
+  size_t bytes; /* size of the struct that extends struct member; it starts as zeroes */
 
   /* Starts the node with fresh memory. Returns 0, or -1 with `e` filled. */
   int (*start)(struct member *m, struct error *e);
@@ -131,6 +131,7 @@ struct member {
   const char *early_to;    /* the first node that it wrote to before that one had its init */
 
   int64_t self_second, self_sends; /* its messages to itself, in the latest second that had any */
+  struct resends resends;
 
   struct member *next;
 };

@@ -2,6 +2,8 @@
 
 #include "node/declaration.h"
 #include "sim/interrupt.h"
+#include "sim/observers/content.h"
+#include "sim/storms.h"
 #include "wire/envelope.h"
 
 #include <inttypes.h>
@@ -172,7 +174,7 @@ void world_storm(struct world *w, const char *sign, struct slice line)
   if (w->ending != ENDING_NONE)
     return;
   world_fail(w, ENDING_STORM, "a message storm: %s.", sign);
-  error_set(&w->example, "%.*s", (int)line.length, line.data);
+  content_abridge(line, w->example.text, SAMPLES_BYTES);
   error_flatten(&w->example);
 }
 
@@ -232,60 +234,18 @@ static void warn_if_early(struct member *m, const struct endpoint *to)
              to->name.data);
 }
 
-/* Under the supervisor each turn takes some microseconds, so time does not stand still for a program
- * that answers itself for ever, as `cat` does. But its run would take hours. */
-static void check_soliloquy(struct member *m, const struct endpoint *to, struct slice line)
-{
-  enum { MOST_A_SECOND = 20000, SECOND_US = 1000000 };
-  const int64_t second = m->world->schedule.now_us / SECOND_US;
-  if (to != m->endpoint || !m->is_native)
-    return;
-  m->self_sends = second == m->self_second ? m->self_sends + 1 : 1;
-  m->self_second = second;
-  if (m->self_sends == MOST_A_SECOND)
-    world_storm(m->world, "a node has sent itself 20,000 messages within a second", line);
-}
-
-static void check_growth(struct member *m, const struct endpoint *to, struct slice line)
-{
-  struct world *w = m->world;
-  struct error sign;
-  if (to->kind == ENDPOINT_CLIENT || m->is_server ||
-      !growth_see(&w->growth, line.length, w->schedule.now_us, w->network.clients_bytes))
-    return;
-  error_set(&sign,
-            "messages grow without bound. %s sent %s a message of %zu bytes, although "
-            "clients have sent only %" PRIu64 " bytes in total",
-            m->name, to->name.data, line.length, w->network.clients_bytes);
-  world_storm(w, sign.text, line);
-}
-
-/* Ends the run before a flood of messages fills the memory. Scripts get that far in a second or
- * two. A program in an engine would need minutes, so its run ends once the messages multiply. */
-static void check_pileup(struct member *m, const struct endpoint *to, struct slice line)
-{
-  enum { MOST_WAITING = 500000 };
-  struct network *n = &m->world->network;
-  if (n->pileup.count >= MOST_WAITING)
-    world_storm(m->world, "half a million messages are in flight", line);
-  else if (m->vtable->has_engine && !m->is_server && to->kind != ENDPOINT_CLIENT &&
-           pileup_see(&n->pileup, m->endpoint->index, to->index, m->world->heard.body,
-                      n->clients.sent))
-    world_storm(m->world, "messages keep multiplying", line);
-}
-
 static int send(struct member *m, struct endpoint *from, struct endpoint *to, struct slice line)
 {
   struct world *w = m->world;
   warn_if_early(m, to);
   m->wrote_us = w->schedule.now_us;
-  check_soliloquy(m, to, line);
-  check_growth(m, to, line);
-  if (to->kind != ENDPOINT_CLIENT)
-    samples_see(&w->samples, line);
   if (to == m->endpoint && m->to_itself.length == 0)
     quote(&m->to_itself, line);
-  check_pileup(m, to, line);
+  if (to->kind != ENDPOINT_CLIENT)
+    samples_see(&w->samples, line);
+  struct error sign;
+  if (storms_see(&w->growth, m, to, line, &sign))
+    world_storm(w, sign.text, line);
   return network_send(&w->network, from, to, line);
 }
 
@@ -569,16 +529,14 @@ static int describe_ending(const struct world *w, struct error *e)
   return error_set(e, "%s", w->reason.text);
 }
 
-enum { EVENT_BYTES = 128 };
-
 uint64_t world_work(const struct world *w)
 {
-  return w->schedule.events + w->network.bytes / EVENT_BYTES;
+  return w->schedule.events + w->network.bytes / CONTENT_UNIT_BYTES;
 }
 
 uint64_t world_node_work(const struct world *w)
 {
-  return w->turn_work + w->network.bytes / EVENT_BYTES;
+  return w->turn_work + w->network.bytes / CONTENT_UNIT_BYTES;
 }
 
 int world_run(struct world *w, int64_t until_us, const int *stop, struct error *e)

@@ -26,21 +26,22 @@ static void set_name(lua_State *L, const char *field, const struct endpoint *e)
   lua_setfield(L, -2, field);
 }
 
-/*** Counts the messages so far. `longest` describes the longest message between servers, if there
- * was any. `journal_full_us` is the time when the journal reached its limit of 40 MiB; nil before
- * that.
+/*** Counts the messages so far, and their `bytes`. `longest` describes the longest message between
+ * servers, if there was any. `journal_full_us` is the time when the journal reached its limit of
+ * 40 MiB; nil before that.
  *
- * In a chain of messages, each message is sent by the handler of the previous one. If scripts have
+ * In a chain of messages, each message is sent by the handler of the previous one. If nodes have
  * made a chain of 32 messages or more, `chain_hops` is the length of the latest such chain, and
  * `chain_us` is the time of its last message.
  * @treturn table {clients = {sent, received}, servers = {sent, received}, longest = {bytes, src,
- *   dest}, journal_full_us, chain_hops, chain_us} */
+ *   dest}, bytes, journal_full_us, chain_hops, chain_us} */
 static int counts(lua_State *L)
 {
   const struct network *n = &world_check(L)->world->network;
   lua_createtable(L, 0, 2);
   set_counts(L, "clients", &n->clients);
   set_counts(L, "servers", &n->servers);
+  set_count(L, "bytes", n->bytes);
   if (n->journal_full_us != 0)
     set_count(L, "journal_full_us", (uint64_t)n->journal_full_us);
   if (n->chain_hops != 0) {
@@ -517,15 +518,6 @@ static int forget_interrupt(lua_State *L)
   return 0;
 }
 
-/*** Ends the run with a message storm that the simulator's Lua code has noticed.
- * @tparam string sign the evidence for the storm, such as "n0 resends a message without a pause"
- * @tparam string line one message of the storm, as an example */
-static int end_in_storm(lua_State *L)
-{
-  world_storm(world_check(L)->world, luaL_checkstring(L, 2), slice_of(luaL_checkstring(L, 3)));
-  return 0;
-}
-
 static void append_text(void *ctx, struct slice type)
 {
   lua_State *L = ctx;
@@ -565,7 +557,6 @@ const luaL_Reg world_evidence_methods[] = {{"activity", activity},
                                            {"limit_work", limit_work},
                                            {"counts", counts},
                                            {"ending", ending},
-                                           {"end_in_storm", end_in_storm},
                                            {"forget_interrupt", forget_interrupt},
                                            {"fingerprint", fingerprint},
                                            {"journal", journal},

@@ -26,6 +26,8 @@ struct program {
   const char *damaged;       /* the pattern of the files that it may affect */
   struct bytes turn;
   struct unread unread;
+  uint64_t hops;    /* of its latest input, see NETWORK_LONG_CHAIN */
+  int64_t input_us; /* when that input came */
 };
 
 /* Returns the current time on the member's own clock. */
@@ -154,6 +156,22 @@ static void keep_unread(struct program *v, uint64_t left_bytes)
   unread_keep(&v->unread, &n->pileup, left_bytes, n->clients.sent);
 }
 
+/* Sends the program's output. We cannot see which input a program answers, so we take all that it
+ * writes until it waits again for an answer to its latest input. Returns what follows the last
+ * newline. */
+static struct slice take_output(struct program *v, struct slice out, bool is_busy)
+{
+  constexpr int64_t ANSWER_US = 100000; /* a program that works for longer is in a loop */
+  struct world *w = v->member.world;
+  const uint64_t outer_hops = w->network.delivered_hops; /* the next delivery may end this turn */
+  w->network.delivered_hops = w->schedule.now_us - v->input_us <= ANSWER_US ? v->hops : 0;
+  const struct slice rest = take_lines(&v->member, out, world_take_line);
+  w->network.delivered_hops = outer_hops;
+  if (!is_busy)
+    v->hops = 0;
+  return rest;
+}
+
 /* Ends the open turn: waits for the worker's answer, processes its output, and schedules the next
  * wake-up. Returns 0, or -1 with `e` filled. */
 static int end(struct program *v, struct error *e)
@@ -170,7 +188,7 @@ static int end(struct program *v, struct error *e)
   if (engine_read(v->worker, (size_t)answer.out_bytes + (size_t)answer.err_bytes, &bytes, e) != 0)
     return -1;
   const struct slice out = {bytes.data, (size_t)answer.out_bytes};
-  world_take_unfinished(m, take_lines(m, out, world_take_line));
+  world_take_unfinished(m, take_output(v, out, answer.is_busy != 0));
   keep_unread(v, (uint64_t)answer.unread_bytes);
   const struct slice err = {out.data + out.length, (size_t)answer.err_bytes};
   take_disk_notes(m, notes_of(err));
@@ -221,6 +239,8 @@ static int add_input(struct program *v, struct slice line)
     return -1;
   if (v->member.is_server)
     return 0;
+  v->hops = w->network.delivered_hops;
+  v->input_us = w->schedule.now_us;
   return unread_add(&v->unread, &w->network.pileup, w->network.delivered_id,
                     v->turn.length - before + 1);
 }
@@ -404,7 +424,6 @@ static void free_program(struct member *m)
 
 const struct member_vtable member_of_turns = {
   .bytes = sizeof(struct program),
-  .has_engine = 1,
   .start = start,
   .kill = kill_program,
   .power_off = cut_power,

@@ -27,6 +27,7 @@ struct message {
   struct heap_item item; /* must be first: its place in the receiver's queue */
   uint64_t id;
   struct endpoint *src;
+  uint64_t link;
   struct sending sending;
   int64_t whole_us;   /* when its last byte arrives */
   int is_downloading; /* it has begun to arrive, and is due when the receiver has all its bytes */
@@ -55,12 +56,21 @@ static void release_body(struct long_body *body)
     free(body);
 }
 
+/* Ends a message's part in its chain. An answer may then take its place. */
+static void leave_chain(struct message *m)
+{
+  if (m->sending.hops >= NETWORK_LONG_CHAIN)
+    circling_remove(&m->src->network->circling, m->link);
+  m->sending.hops = 0;
+}
+
 /* Frees a message that was delivered or dropped. NULL is allowed. */
 static void free_message(struct message *m)
 {
   if (m == nullptr)
     return;
   struct network *n = m->src->network;
+  leave_chain(m);
   pileup_remove(&n->pileup, m->id, n->clients.sent);
   m->src->pending_bytes -= sizeof *m + m->length;
   release_body(m->body);
@@ -103,6 +113,7 @@ void network_free(struct network *n)
   bytes_free(&n->joined);
   bytes_free(&n->drops);
   pileup_free(&n->pileup);
+  circling_free(&n->circling);
   map_free(&n->by_name);
   map_free(&n->cut_losses);
   map_free(&n->cuts);
@@ -324,6 +335,7 @@ static void arrive(struct event *self)
       measure_arrival(n, m, dest, line);
     n->delivered_id = m->id;
     n->delivered_hops = m->sending.hops;
+    leave_chain(m);
     dest->deliver(dest->ctx, line);
     n->delivered_hops = 0;
     stop_waiting(dest);
@@ -437,6 +449,7 @@ static int put(struct endpoint *src, struct endpoint *dest, uint64_t id, struct 
     return -1;
   }
   *m = (struct message){.id = id, .src = src, .length = line.length};
+  m->link = links_key(src->index, dest->index);
   m->sending = sending;
   m->body = body;
   m->whole_us = due_us;
@@ -445,6 +458,8 @@ static int put(struct endpoint *src, struct endpoint *dest, uint64_t id, struct 
   memcpy(m->line, line.data, line.length);
   src->pending_bytes += sizeof *m + m->length;
   pileup_add(&src->network->pileup, id);
+  if (sending.hops >= NETWORK_LONG_CHAIN)
+    circling_add(&src->network->circling, m->link);
   const int is_early = dest->is_waiting && src->kind != ENDPOINT_CLIENT;
   heap_insert(is_early ? &dest->early : &dest->queue, &m->item, due_us);
   wait_for_next(dest);
@@ -462,6 +477,12 @@ int network_put_back(struct endpoint *src, struct endpoint *dest, uint64_t id, s
   return put(src, dest, id, line, at_once(now_us, line), now_us);
 }
 
+uint64_t network_hops(const struct endpoint *src, const struct endpoint *dest)
+{
+  const bool is_nodes = src->kind == ENDPOINT_NODE && dest->kind == ENDPOINT_NODE;
+  return is_nodes ? src->network->delivered_hops + 1 : 0;
+}
+
 /* Queues a line between servers at its sender. */
 static struct sending depart(struct endpoint *src, const struct endpoint *dest, struct slice line)
 {
@@ -472,8 +493,7 @@ static struct sending depart(struct endpoint *src, const struct endpoint *dest, 
   const int is_instant = src == dest || n->is_fast;
   const int64_t began_us = is_instant ? now_us : links_pass_us(&src->uplink.out, now_us, 0);
   const int64_t left_us = is_instant ? now_us : links_pass_us(&src->uplink.out, now_us, bytes);
-  const int is_nodes = src->kind == ENDPOINT_NODE && dest->kind == ENDPOINT_NODE;
-  const uint64_t hops = is_nodes ? n->delivered_hops + 1 : 0;
+  const uint64_t hops = network_hops(src, dest);
   if (hops >= NETWORK_LONG_CHAIN) {
     n->chain_hops = hops;
     n->chain_us = now_us;

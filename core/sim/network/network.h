@@ -49,4 +49,8 @@ void network_pause(struct endpoint *e, int is_paused);
  * wait in its queue leave at the new speed. */
 void network_set_bandwidth(struct endpoint *e, double bytes_per_us);
 
+/* Returns the hops of a message that is sent now, or 0 unless it is between nodes. See
+ * NETWORK_LONG_CHAIN. */
+uint64_t network_hops(const struct endpoint *src, const struct endpoint *dest);
+
 #endif

@@ -10,6 +10,7 @@
 #include "sim/network/drops.h"
 #include "sim/network/links.h"
 #include "sim/network/walls.h"
+#include "sim/observers/circling.h"
 #include "sim/observers/pileup.h"
 #include "sim/schedule.h"
 
@@ -146,18 +147,19 @@ struct network {
   uint64_t bytes;         /* the bytes that all endpoints have sent */
   uint64_t clients_bytes; /* the bytes that clients have sent */
   uint64_t next_message_id;
-  uint64_t delivered_hops; /* the hops of the message that is being delivered, or 0 */
+  uint64_t delivered_hops; /* the hops of the message that is being handled, or 0 */
   /* the hops of the latest message that had at least NETWORK_LONG_CHAIN hops */
   uint64_t chain_hops;
-  int64_t chain_us;        /* when that message was sent */
-  uint64_t delivered_id;   /* the id of the message that is being delivered */
-  uint64_t fingerprint;    /* a hash of all messages and their times */
-  struct pileup pileup;    /* messages that were sent and not yet read */
-  struct bytes *journal;   /* NULL, or where each event is written as a line of JSON */
-  bool has_whole_journal;  /* the journal does not cut long segments */
-  int64_t journal_full_us; /* when the journal reached its limit; 0 before that */
-  uint64_t journaled_ids;  /* the journal has no message with this id or a higher one */
-  struct bytes drops;      /* the messages of the journal that were dropped, see drops.h */
+  int64_t chain_us;         /* when that message was sent */
+  uint64_t delivered_id;    /* the id of the message that is being delivered */
+  uint64_t fingerprint;     /* a hash of all messages and their times */
+  struct pileup pileup;     /* messages that were sent and not yet read */
+  struct circling circling; /* messages of long chains that are in flight */
+  struct bytes *journal;    /* NULL, or where each event is written as a line of JSON */
+  bool has_whole_journal;   /* the journal does not cut long segments */
+  int64_t journal_full_us;  /* when the journal reached its limit; 0 before that */
+  uint64_t journaled_ids;   /* the journal has no message with this id or a higher one */
+  struct bytes drops;       /* the messages of the journal that were dropped, see drops.h */
 
   /* If not NULL, this callback is called for each message when the message is sent. */
   void (*observe)(void *ctx, const struct endpoint *src, const struct endpoint *dest,

@@ -1,20 +1,22 @@
 #include "sim/observers/pileup.h"
 
-#include "base/hash.h"
-#include "wire/json_read.h"
+#include "sim/observers/content.h"
 
 #include <string.h>
 
 enum {
   DOUBLINGS = 4,
-  MIN_COUNT = 5000, /* a smaller pile is cheap to simulate, and may still shrink */
-  MARGIN = 4        /* allows for a flood that reaches a node on several paths */
+  MIN_WEIGHT = 5000, /* a lighter pile is cheap to simulate, and may still shrink */
+  HEAVY_BYTES = 64 << 20,
+  MIN_COPIES = 10,
+  MARGIN = 4 /* allows for a flood that reaches a node on several paths */
 };
 
 void pileup_free(struct pileup *p)
 {
   map_free(&p->links);
   map_free(&p->awaited);
+  map_free(&p->bodies);
 }
 
 void pileup_add(struct pileup *p, uint64_t id)
@@ -32,6 +34,8 @@ static void end_round(struct pileup *p, uint64_t clients)
     p->level = p->count;
     map_free(&p->links);
     map_free(&p->awaited);
+    map_free(&p->bodies);
+    p->late_count = 0;
   } else if (p->count >= 2 * p->level && p->count >= 2 * clients) {
     p->doublings++;
     p->level = p->count;
@@ -48,40 +52,29 @@ void pileup_remove(struct pileup *p, uint64_t id, uint64_t clients)
     end_round(p, clients);
 }
 
-/* Returns a hash of the fields of a valid body, in any order. It leaves out the two fields that
- * differ between copies of a message. */
-static uint64_t content_of(struct slice body)
+/* Returns whether the messages are so large that they would soon fill the memory, and nearly all
+ * are copies on their link. That is a storm even if the early bodies have changed since, as whole sets do. */
+static bool has_heavy_copies(struct pileup *p, uint64_t hash, size_t length)
 {
-  struct bytes scratch = {};
-  struct json_reader r;
-  struct slice key;
-  uint64_t sum = 0;
-  json_reader_init(&r, body, JSON_WIDE_DEPTH, &scratch);
-  r.takes_wide = 1;
-  int more = json_peek(&r) == JSON_OBJECT && json_enter(&r) == 0 ? json_next_key(&r, &key) : -1;
-  for (; more == 1; more = json_next_key(&r, &key)) {
-    const char *field = r.key;
-    const bool is_id = slice_equal(key, SLICE("msg_id")) || slice_equal(key, SLICE("in_reply_to"));
-    if (json_skip(&r) != 0)
-      break;
-    if (!is_id)
-      sum += hash_bytes(field, (size_t)(r.at - field), 0);
-  }
-  bytes_free(&scratch);
-  return sum;
+  if (map_set(&p->bodies, hash, p) != 0)
+    return false;
+  return ++p->late_count >= MIN_COPIES * p->bodies.count && p->count * length >= HEAVY_BYTES;
 }
 
-int pileup_see(struct pileup *p, size_t src, size_t dest, struct slice body, uint64_t clients)
+int pileup_see(struct pileup *p, uint64_t link, struct slice line, uint64_t clients)
 {
-  if (p->doublings == 0 || map_set(&p->links, (uint64_t)src << 32 | dest, p) != 0)
+  if (p->doublings == 0 || map_set(&p->links, link, p) != 0)
     return 0;
-  if (p->doublings == 1 && map_set(&p->awaited, content_of(body), p) != 0)
+  if (p->doublings == 1 && map_set(&p->awaited, content_hash(line), p) != 0)
     return 0;
   if (p->doublings < DOUBLINGS)
     return 0;
-  map_remove(&p->awaited, content_of(body));
-  return p->awaited.count == 0 && p->count >= p->start_count && p->count >= MIN_COUNT &&
-         p->count > MARGIN * p->links.count * clients;
+  const uint64_t hash = content_hash(line), weight = p->count * content_weight(line);
+  map_remove(&p->awaited, hash);
+  const bool has_all_come_back =
+    p->awaited.count == 0 && weight >= MIN_WEIGHT && p->count > MARGIN * p->links.count * clients;
+  return (has_heavy_copies(p, content_on_link(hash, link), line.length) || has_all_come_back) &&
+         p->count >= p->start_count;
 }
 
 /* --- the input of a program ---------------------------------------------- */

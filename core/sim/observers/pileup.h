@@ -36,6 +36,8 @@ struct pileup {
   uint64_t level;     /* `count` after the latest round that doubled it or did not raise it */
   struct map links;   /* the links that were used since the first doubling */
   struct map awaited; /* hashes of the early bodies that have not come back yet */
+  struct map bodies;  /* hashes of each link's bodies since the fourth doubling */
+  uint64_t late_count; /* the number of messages since then */
 };
 
 void pileup_free(struct pileup *p);
@@ -47,11 +49,11 @@ void pileup_add(struct pileup *p, uint64_t id);
  * clients so far. The pile counts as doubled only if it holds at least twice that many messages. */
 void pileup_remove(struct pileup *p, uint64_t id, uint64_t clients);
 
-/* Records a message between servers, by the indexes of its endpoints. Returns whether messages
+/* Records a message between servers, with the key of its link. Returns whether messages
  * multiply: the pile keeps growing, has doubled in four rounds, and is far larger than a flood
  * without duplicates can make it. Also, each body that was sent between the first two doublings has
- * come back since the fourth. `clients` is as above. */
-int pileup_see(struct pileup *p, size_t src, size_t dest, struct slice body, uint64_t clients);
+ * come back since the fourth. Many megabytes of copies need only the doublings. `clients` is as above. */
+int pileup_see(struct pileup *p, uint64_t link, struct slice line, uint64_t clients);
 
 /* The messages in the input of one program. Initialize it with zeroes. */
 struct unread {

@@ -15,7 +15,7 @@ enum {
 /* Initialize it with zeroes. */
 struct samples {
   uint64_t seen;
-  char lines[SAMPLES_KEPT][SAMPLES_BYTES]; /* truncated and unordered; unused entries are empty */
+  char lines[SAMPLES_KEPT][SAMPLES_BYTES]; /* abridged and unordered; unused entries are empty */
 };
 
 /* Counts a message. Every SAMPLES_STRIDE-th message replaces the oldest sample. */

@@ -37,6 +37,7 @@ static const struct named answer[] = {{"bytes", sizeof(struct turn_answer)},
                                       {ANSWER(clock_readings)},
                                       {ANSWER(wall_readings)},
                                       {ANSWER(unread_bytes)},
+                                      {ANSWER(is_busy)},
                                       {nullptr, 0}};
 
 static const struct named codes[] = {{CODE(TURN_START)},

@@ -138,6 +138,9 @@ struct turn_answer {
   /* The bytes on stdin that the program has not read yet. An engine whose programs take no virtual
    * time may leave this at 0. */
   int64_t unread_bytes;
+  /* 1 if the program is in the middle of some work, and 0 if it waits for input or for a timer. Such
+   * an engine may leave this at 0 too. */
+  int64_t is_busy;
 };
 
 /* Appends the layout of both structs, and the constants, as JSON without spaces:

@@ -206,6 +206,9 @@ function diagnosis.conclude(run, message)
       code = code, is_clean = ending.is_clean }
     replies.add_headline(run, run.problems[1], message)
   end
+  if run.interrupted then
+    warnings.add(run.warnings, "interrupted", "the cluster", nil, storms.progress(run))
+  end
   fidelity.collect(run)
   find_disconnected_graph(run)
   find_unstored_replica(run)

@@ -1,10 +1,7 @@
 --- Explains a message storm, in which nodes flood the network, by naming the most frequent types of
 --- messages.
 ---
---- The core ends a run when too many messages are in flight. A program in another language would
---- need minutes to send that many, so its run also ends when its messages keep multiplying and come
---- back unchanged, or when it resends one message without a pause. Messages that circle without
---- multiplying, or that change at each hop, do not end a run early.
+--- The core decides whether a storm ends the run, see core/sim/storms.h.
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
@@ -103,7 +100,7 @@ function storms.explain(run)
 end
 
 --- Describes messages that nodes were still forwarding in a long chain when a run ended, long after
---- its load. A chain grows only when a script sends a message while it handles another, so gossip
+--- its load. A chain grows only when a node sends a message while it handles another, so gossip
 --- on a timer is not reported.
 ---@param run sim.Run
 ---@return string? # the description; nil if there is no such chain
@@ -116,6 +113,20 @@ function storms.circling(run)
   end
   return ("messages are still being sent %.0f s after the load, one of them for %s. %s"):format(
     after_us / 1e6, format.count(hops, "hop"), storms.explain(run))
+end
+
+--- Says how far an interrupted run had come, and what its nodes were sending most.
+---@param run sim.Driver
+---@return string
+function storms.progress(run)
+  local stage = "the load had not begun"
+  if run.has_begun then
+    local seconds, limit = run:time_us() / 1e6, run.opts.time_limit
+    stage = seconds < limit and ("the load was at %.1f of %g s"):format(seconds, limit)
+      or ("the load had been over for %.1f s"):format(seconds - limit)
+  end
+  return (("%s, and the nodes had sent %s. %s"):format(stage,
+    format.count(run.world:counts().servers.sent, "message"), storms.explain(run)):gsub(" $", ""))
 end
 
 --- Adds an explanation to the error that ended a run, if a message storm caused that error.

@@ -43,8 +43,8 @@ local DEFAULTS = {
     local is_exact = opts.latency_dist == "exact" and opts.latency > 0
     world:pipe_time(is_exact and 0 or PIPE_TIME)
     if opts.engine and opts.engine.is_process and opts.engine.is_virtual then
-      -- Lua scripts are fast enough without this check.
-      retries.watch_peers(world, note, opts.nodes)
+      -- Each message of a program is so slow to simulate that even a few retry loops take minutes.
+      retries.watch_peers(world, note)
     end
     return services.add_all(world, opts.seed, note)
   end,

@@ -2,7 +2,6 @@
 --- to that request. A slow reply is legal, so the verdict stays correct. Without the delay,
 --- simulating the millions of messages of such a run would take minutes.
 
-local floods = require "sim.services.floods"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local sorted = require "hearsay.sorted"
@@ -120,7 +119,7 @@ end
 local function latest_errors(world)
   local lines = world:samples()
   local messages = lists.map(lines, function(line)
-    local message = value.decode(line) -- the samples truncate long lines, which then do not decode
+    local message = value.decode(line)
     return type(message) == "table" and type(message.body) == "table" and message or nil
   end)
   local errors = lists.filter(messages, function(message)
@@ -134,13 +133,11 @@ local function latest_errors(world)
 end
 
 --- Detects tight retry loops between nodes from samples of their messages, and delays the errors on
---- those links. It also looks for floods, see sim.services.floods.
+--- those links.
 ---@param world table
 ---@param note sim.Note
----@param nodes string[]
-function retries.watch_peers(world, note, nodes)
+function retries.watch_peers(world, note)
   local before, before_us, is_slow = world:counts(), world:now_us(), {}
-  local look_for_flood = floods.watch(world, nodes)
   local function look()
     local now = world:counts()
     local sent = now.servers.sent - before.servers.sent
@@ -151,7 +148,6 @@ function retries.watch_peers(world, note, nodes)
     if is_busy then
       errors, request = latest_errors(world)
     end
-    look_for_flood(is_busy and sent or 0, (world:now_us() - before_us) / 1e6)
     for _, err in ipairs(request and errors or {}) do
       local link = ("%s %s"):format(err.src, err.dest)
       -- A node may send a message with any `src`, and world:hold raises for an unknown one.

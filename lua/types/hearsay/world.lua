@@ -215,14 +215,14 @@ function a_world:pipe_time(mean) end
 ---@return integer # the messages that this fault has struck so far
 function a_world:fault(name, amount) end
 
----Counts the messages so far. `longest` describes the longest message between servers, if there
----was any. `journal_full_us` is the time when the journal reached its limit of 40 MiB; nil before
----that.
+---Counts the messages so far, and their `bytes`. `longest` describes the longest message between
+---servers, if there was any. `journal_full_us` is the time when the journal reached its limit of
+---40 MiB; nil before that.
 ---
----In a chain of messages, each message is sent by the handler of the previous one. If scripts have
+---In a chain of messages, each message is sent by the handler of the previous one. If nodes have
 ---made a chain of 32 messages or more, `chain_hops` is the length of the latest such chain, and
 ---`chain_us` is the time of its last message.
----@return table # {clients = {sent, received}, servers = {sent, received}, longest = {bytes, src, dest}, journal_full_us, chain_hops, chain_us}
+---@return table # {clients = {sent, received}, servers = {sent, received}, longest = {bytes, src, dest}, bytes, journal_full_us, chain_hops, chain_us}
 function a_world:counts() end
 
 ---A hash of all messages and their times. Equal runs have equal fingerprints.
@@ -320,11 +320,6 @@ function a_world:ending() end
 
 ---Clears an interrupt that has ended the run, so that world:run can continue.
 function a_world:forget_interrupt() end
-
----Ends the run with a message storm that the simulator's Lua code has noticed.
----@param sign string the evidence for the storm, such as "n0 resends a message without a pause"
----@param line string one message of the storm, as an example
-function a_world:end_in_storm(sign, line) end
 
 ---The message types that a node handles, in byte order.
 ---@param id string

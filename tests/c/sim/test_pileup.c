@@ -10,12 +10,16 @@ enum { CLIENTS = 20, MOST_SENT = 200000 };
 struct cluster {
   struct pileup pileup;
   uint64_t sent, read, links, clients;
+  int padding; /* bytes that each message has besides its body */
   int is_storm;
 };
 
 static void send_body(struct cluster *c, const char *body)
 {
-  c->is_storm |= pileup_see(&c->pileup, 0, c->sent % c->links, slice_of(body), c->clients);
+  struct bytes line = {};
+  assert_int_equal(bytes_format(&line, "{\"body\":%s%*s}", body, c->padding, ""), 0);
+  c->is_storm |= pileup_see(&c->pileup, c->sent % c->links, bytes_slice(&line), c->clients);
+  bytes_free(&line);
   pileup_add(&c->pileup, c->sent++);
 }
 
@@ -56,6 +60,12 @@ TEST(messages_that_multiply_are_noticed_early)
   assert_in_range(noticed_at(c, 1, 3), 5000, 11000);
 }
 
+TEST(large_messages_that_multiply_are_noticed_sooner)
+{
+  const struct cluster c = {.links = 6, .clients = CLIENTS, .padding = 10000};
+  assert_in_range(noticed_at(c, 1, 2), 500, 2000);
+}
+
 static void send_hop(struct cluster *c, int hops)
 {
   char body[40];
@@ -93,6 +103,27 @@ TEST(a_flood_with_a_hop_limit_is_no_storm)
 TEST(a_flood_whose_fastest_messages_reach_the_hop_limit_early_is_no_storm)
 {
   assert_false(is_storm_with_hop_limit(16));
+}
+
+/* Runs a flood of large messages, in which each causes two others. The body changes after every
+ * `copies` messages. Returns whether the flood counts as a storm. */
+static int is_storm_with_changing_bodies(uint64_t copies)
+{
+  struct cluster c = {.links = 6, .clients = CLIENTS, .padding = 50000};
+  send_hop(&c, 0);
+  while (!c.is_storm && c.sent < 5000) {
+    send_hop(&c, (int)(c.sent / copies));
+    send_hop(&c, (int)(c.sent / copies));
+    pileup_remove(&c.pileup, c.read++, c.clients);
+  }
+  pileup_free(&c.pileup);
+  return c.is_storm;
+}
+
+TEST(megabytes_of_copies_are_a_storm_even_if_they_change)
+{
+  assert_true(is_storm_with_changing_bodies(200));
+  assert_false(is_storm_with_changing_bodies(1));
 }
 
 TEST(a_loop_that_waits_for_each_answer_is_no_storm_however_wide)

@@ -149,14 +149,16 @@ end)
 describe("a message storm", function()
   local verdicts = require "sim.show.verdict"
 
-  -- Runs a node that answers each message from its peer with so many more, for ever.
-  local function storm(copies)
+  -- Runs a node that answers each message from its peer with so many more, for ever. Each of the
+  -- `operations` starts one such message.
+  local function storm(copies, operations)
     local run = dofile("tests/helpers/bench.lua").run(([[
       node.on("ball", function() for _ = 1, %d do node.send(node.peers[1], {type = "ball"}) end end)
       node.on("echo", function(msg)
         node.send(node.peers[1], { type = "ball" })
         return { type = "echo_ok", echo = msg.body.echo }
-      end)]]):format(copies), "-w echo --node-count 2 --rate 20 --time-limit 4",
+      end)]]):format(copies),
+      "-w echo --node-count 2 --rate 20 --time-limit 12 --operations " .. operations,
       function(world) world:journal() end)
     assert(#run.journal < 41 << 20)
     return ("%s %s"):format(run.results["valid?"],
@@ -165,8 +167,24 @@ describe("a message storm", function()
   end
 
   it("ends the run if it grows, and is a warning if it does not", function()
-    assert.matches("^false .*a message storm: half a million .* Journal: .* log is full", storm(2))
-    assert.matches("^true Message storm: .* are 100%% ball.", storm(1))
+    assert.matches("^false .*a message storm: messages keep multiplying", storm(2, 240))
+    assert.matches("^false .*a message storm: messages circle without end", storm(1, 240))
+    assert.matches("^true Message storm: .* are 100%% ball.", storm(1, 10))
+  end)
+
+  it("of messages that all differ ends the run before they fill the memory", function()
+    local run = dofile("tests/helpers/bench.lua").run([[
+      local count = 0
+      local function throw()
+        count = count + 1
+        node.send(node.peers[1], { type = "ball", count = count })
+      end
+      node.on("ball", function() throw() throw() end)
+      node.on("echo", throw)]], "-w echo --node-count 2 --rate 20 --time-limit 4",
+      function(world) world:journal() end)
+    assert(#run.journal < 41 << 20)
+    assert.matches("^a message storm: half a million", verdicts.of(run).headline)
+    assert.matches("Journal: .* log is full", table.concat(verdicts.notes(verdicts.of(run)), " "))
   end)
 
   it("is explained by its most frequent messages", function()

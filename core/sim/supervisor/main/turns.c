@@ -76,6 +76,7 @@ static void answer(int to, int64_t wake, int status)
     .wake_ns = wake, .status = status, .lost_writes = (int64_t)lost_writes};
   lost_writes = 0;
   head.unread_bytes = (int64_t)schedule_unread_bytes();
+  head.is_busy = schedule_is_busy();
   if (node.clock != nullptr) {
     head.clock_readings = node.clock->readings;
     head.wall_readings = node.clock->wall_readings;

@@ -176,6 +176,16 @@ static bool is_ready(const struct thread *t)
   return ready_at(t) <= node.clock->now;
 }
 
+bool schedule_is_busy(void)
+{
+  for (int i = 0; i < node.thread_count; i++) {
+    const struct thread *t = node.threads[i];
+    if (ready_at(t) != NEVER && !t->is_monitor && (!t->is_parked || t->deadline <= node.clock->now))
+      return true;
+  }
+  return false;
+}
+
 /* Picks a ready thread at random, or returns NULL. Go's monitor is picked only if no other thread
  * is ready, unless `is_switch` says that the current thread is being preempted. */
 static struct thread *draw_ready(bool is_switch)

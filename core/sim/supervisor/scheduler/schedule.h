@@ -30,6 +30,9 @@ struct thread *schedule_choose(void);
 /* Returns whether no other thread can run now. */
 bool schedule_is_alone(const struct thread *t);
 
+/* Returns whether some thread waits for nothing but its turn, or the end of a stall. */
+bool schedule_is_busy(void);
+
 /* Returns the earliest time at which a thread must run, or `latest` if that is earlier. */
 int64_t schedule_first_ready_at(int64_t latest);
 

@@ -62,7 +62,11 @@ local function is_shown(warning, judged)
   local is_harmless = warning.kind == misreads.FIELDS and judged.decision.mark == "VALID"
     -- the graph gets an item of its own if it is the cause
     or warning.kind == incidents.LABELS["disconnected graph"]
-  return not (is_in_headline or is_harmless or warning["our-limit"])
+  -- An interrupted run has one row about its messages. A run that `challenge` has stopped and
+  -- judged does not count as interrupted.
+  local is_interrupted = finding.first(judged.decision.findings, "interrupted") ~= nil
+  local is_other_row = warning.kind == (is_interrupted and "message storm" or "interrupted")
+  return not (is_in_headline or is_harmless or is_other_row or warning["our-limit"])
 end
 
 ---@param judged sim.Judged
