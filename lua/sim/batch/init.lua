@@ -27,13 +27,14 @@ function batch.run(runs, how)
   shown:step(0)
   local job = { task = how.task or "sim.batch.figures", runs = runs, seeds = seeds,
     data = how.data }
-  local _, why, status = failure.catch(sweep.run, job, range, function(number, outcome)
+  local progress_note, why, status = failure.catch(sweep.run, job, range, function(number, outcome)
     outcomes[number] = outcome
     shown:step(number)
   end)
   if why then
     failure.raise(how.explain and how.explain(#outcomes // seeds + 1, why) or why, status)
   end
+  sweep.tell(progress_note, shown)
   if how.on_interrupt and not machine.wait(0) then
     shown:clear()
     how.on_interrupt(outcomes)

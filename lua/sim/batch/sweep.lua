@@ -59,14 +59,17 @@ end
 --- unless `range.is_eager` is set.
 ---@param job sim.Job
 ---@param range sim.Range
----@param take fun(number: integer, outcome: table) the callback for each outcome, in order unless
----   `range.is_eager` is set. The outcome of an abandoned run has only `is_slow`, and perhaps
----   `command`
+---@param take fun(number: integer, outcome: table): boolean? the callback for each outcome, in
+---   order unless `range.is_eager` is set. The outcome of an abandoned run has only `is_slow`, and
+---   perhaps `command`. With `is_eager`, it returns true to end the sweep
 ---@param tick? fun(done: integer) called with the count of finished runs, after each run and about
 ---   five times a second while none finishes
+---@return string? progress # after Ctrl-C, how far the first of the unfinished runs had come, if it
+---   was a long one
 function sweep.run(job, range, take, tick)
   local waiting, next_number, last_number, done = {}, range.first, range.first - 1, 0
   local problem, status, failed_at, is_over
+  local progress, progress_number = nil, math.huge
 
   -- Passes finished outcomes to `take` in order, up to the first missing one. With `has_gaps`, it
   -- continues to the last finished run, and reports the missing runs as too slow.
@@ -96,14 +99,18 @@ function sweep.run(job, range, take, tick)
 
   local function receive(number, outcome)
     local is_cut_off = range.deadline and machine.now() >= range.deadline or interrupts.is_pending()
-    if outcome.interrupted and is_cut_off or outcome.ended_late and interrupts.is_pending() then
+    if outcome.progress and interrupts.is_pending() and number < progress_number then
+      progress, progress_number = outcome.progress, number
+    end
+    local is_unwanted = outcome.ended_late or not range.keeps_ended
+    if outcome.interrupted and is_cut_off or is_unwanted and interrupts.is_pending() then
       return
     end
     -- Verdicts are read-only, but decoding from JSON gives a plain table. So freeze it again.
     outcome.verdict = outcome.verdict and frozen.verdict(outcome.verdict)
     if range.is_eager then
-      done = done + 1
-      return take(number, outcome)
+      done, is_over = done + 1, take(number, outcome) == true
+      return
     end
     waiting[number] = outcome.interrupted and { is_slow = true, command = outcome.command }
       or outcome
@@ -113,7 +120,7 @@ function sweep.run(job, range, take, tick)
   end
 
   machine.sweep({
-    module = "sim.batch.worker", is_eager = true, drains = range.keeps_ended,
+    module = "sim.batch.worker", is_eager = true, drains = true,
     first = range.first, count = range.count, threads = range.threads or machine.processors(),
     -- Each thread has its own Lua state, so the options of each run are sent to it as a command
     -- line.
@@ -136,6 +143,17 @@ function sweep.run(job, range, take, tick)
   end)
   hand_over(true)
   failure.need(not problem, problem, status)
+  return progress
+end
+
+--- Prints how far an interrupted run had come.
+---@param progress string? the result of sweep.run
+---@param shown table the progress display, which must make room; see sim.base.progress
+function sweep.tell(progress, shown)
+  if progress then
+    shown:clear()
+    io.stderr:write("hearsay: ", progress, "\n")
+  end
 end
 
 return sweep

@@ -8,6 +8,7 @@ local json = require "hearsay.json"
 local machine = require "hearsay.machine"
 local options = require "sim.options"
 local runs = require "sim.run"
+local warnings = require "sim.base.warnings"
 
 --- A module that says what a batch wants from its runs.
 ---@class sim.Task
@@ -20,6 +21,7 @@ local runs = require "sim.run"
 ---@field review? fun(run: sim.Run, outcome: table): table may run more, once the run's world is
 --- closed, and returns the whole outcome
 
+local LONG_RUN = 100000 -- in the units of world:node_work; a script needs a third of a second
 local SLOWER = 10 -- than the mean of the runs before it, for a run to be given up
 
 -- Returns a function from a number to the description of its run.
@@ -53,12 +55,16 @@ local function run_once(task, describe, number, data)
   local outcome = task.summarize(run, data, number)
   outcome.ended_late = ended_late
   outcome.interrupted, outcome.command = run.interrupted, outcome.command or run.command
+  local stopped = warnings.find(run.warnings, "interrupted")
+  if stopped and run.world:node_work() >= LONG_RUN then
+    outcome.progress = ("in seed %d, %s"):format(run.opts.seed, stopped.text)
+  end
   return outcome, run
 end
 
 --- @tparam string argument the job as JSON, see sim.batch.sweep
--- @treturn function from a number to JSON: the outcome, with `command` and `interrupted`; or
---   `problem`, why it could not run, with the exit `status`
+-- @treturn function from a number to JSON: the outcome, with `command`, `interrupted` and
+--   `progress`; or `problem`, why it could not run, with the exit `status`
 return function(argument)
   local job, count, seconds = json.decode(argument), 0, 0
   local task = require(job.task)

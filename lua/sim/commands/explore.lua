@@ -237,7 +237,7 @@ local function run(opts)
   local has_warned = {} -- by the kind of mistake
   local searched = setmetatable({ deadline = task and opts.duration
     and range.deadline - (1 - SEARCHING) * opts.duration }, { __index = range })
-  sweep.run(job, searched, function(seed, outcome)
+  local progress_note = sweep.run(job, searched, function(seed, outcome)
     first_command, workload = first_command or outcome.command, workload or outcome.workload
     for _, mistake in ipairs(outcome.mistakes or {}) do
       if not has_warned[mistake.kind] then
@@ -264,6 +264,7 @@ local function run(opts)
       totals["unknown-count"]))
   end)
   shown:clear()
+  sweep.tell(progress_note, shown)
   totals.doubt = totals.doubt or plan.traits.doubt
   if totals.seeds < range.count and not (first and range.stops or totals["checker-error"]) then
     totals[machine.wait(0) and "out-of-time" or "interrupted"] = true
