@@ -6,6 +6,8 @@
 -- Lua script without handlers, since it may be a helper module. A binary that we find is replaced
 -- by its source where we can build that, but a binary that the user names runs as it is.
 
+local build = require "sim.program.build"
+local build_flags = require "sim.challenge.build_flags"
 local challenges = require "sim.options.challenges"
 local environments = require "sim.program.environments"
 local escape = require "sim.base.escape"
@@ -123,10 +125,21 @@ local function furthest(names, attempts)
   return best
 end
 
+-- Returns advice if we build the program at `path`, and its project builds it with other flags.
+---@param flagged sim.FlaggedBuild?
+---@param path string
+---@param name string? the challenge, if it is known
+---@return sim.Advice?
+local function build_advice(flagged, path, name)
+  return flagged and build.is_source(path) and { text = flagged.text,
+    command = ("%s challenge %s"):format(ours.sim,
+      escape.command(lists.append({ name }, { flagged.output }))) } or nil
+end
+
 -- Returns the challenges that a program handles, found by short trial runs. Maelstrom's other
 -- workloads are returned only if it handles none of fly.io's challenges. Otherwise a program for
 -- challenge 4 would also be graded on pn-counter, which has the same messages.
-local function handled_by(opts, path)
+local function handled_by(opts, path, advice)
   local names = {}
   for _, task in ipairs(challenges.all) do
     if not lists.contains(names, workload_of(task)) then
@@ -143,9 +156,10 @@ local function handled_by(opts, path)
     local name = furthest(names, attempts)
     local attempt = attempts[name]
     failure.raise(("%s does not work with any challenge yet. It got furthest with %s:\n  %s\n"
-      .. "See that run:\n  %s"):format(path or opts.given.bin, name, table.concat(
+      .. "See that run:\n  %s%s"):format(path or opts.given.bin, name, table.concat(
       lists.append({ attempt.account.headline }, reasons.notes(attempt.account)), "\n  "),
-      attempt.command), BAD_OPTIONS)
+      attempt.command, advice and ("\n%s\n  %s"):format(advice.text, advice.command) or ""),
+      BAD_OPTIONS)
   end
   return handled
 end
@@ -251,7 +265,7 @@ end
 
 -- Pairs challenges with the programs of a repository. It follows the `maelstrom test` commands in
 -- the repository's files, and otherwise guesses from the names of the programs.
-local function of_repository(opts, tasks, folder)
+local function of_repository(opts, tasks, folder, flagged)
   local all, found, missing, chosen = search.programs(folder), {}, {}, {}
   local stated = test_lines.read(folder, all)
   local others = lists.filter(all, function(candidate) return not stated[candidate] end)
@@ -277,6 +291,7 @@ local function of_repository(opts, tasks, folder)
       if not sure[1] and candidate.challenge ~= task.name then
         lists.append(entry.advice, { candidates_advice(opts, task, best, all) })
       end
+      lists.append(entry.advice, { build_advice(flagged, origins.runnable(candidate), task.name) })
       table.insert(found, entry)
       if not lists.contains(chosen, candidate) then
         table.insert(chosen, candidate)
@@ -314,17 +329,24 @@ end
 function entries.of(opts)
   local tasks, path = named(opts.operand), nil
   local folder = program.locate(opts.bin[1], opts.bin[2] ~= nil)
+  local flagged = program.is_folder(folder) and build_flags.find(folder) or nil
   if program.is_repository(folder) then
-    local found, missing, notes = of_repository(opts, tasks, folder)
+    local found, missing, notes = of_repository(opts, tasks, folder, flagged)
     if #found == 1 or found[1] and #tasks > 1 then
       return found, missing, notes
     end
     path = program.choose(folder, { workload = opts.operand ~= "all" and workload_of(tasks[1])
       or nil, challenge = #tasks == 1 and tasks[1].name or nil }, command_for(opts))
   end
-  tasks = opts.operand == "all" and handled_by(opts, path) or tasks
-  return lists.map(tasks, function(task) return entry_of(opts, task, path) end), path and {},
-    environment_notes(folder)
+  if opts.operand == "all" then
+    tasks = handled_by(opts, path, build_advice(flagged, path or folder))
+  end
+  local chosen = lists.map(tasks, function(task)
+    local entry = entry_of(opts, task, path)
+    entry.advice = { build_advice(flagged, path or folder, task.name) }
+    return entry
+  end)
+  return chosen, path and {}, environment_notes(folder)
 end
 
 return entries

@@ -231,6 +231,19 @@ local function stated_in_source(found)
   return stated.challenges[1] and stated or nil
 end
 
+--- Returns the files of a folder that may have commands, such as its Makefile and its README.
+---@param root string
+---@return string[] paths in alphabetical order
+function test_lines.files(root)
+  local files = lists.filter(projects.files(root, SMALL), function(path)
+    local name = tree.name(path):lower()
+    return lists.find(FILES, function(pattern) return name:find(pattern) end)
+      or not name:find(".", 2, true) and launch.first_line(path):find("^#!")
+  end)
+  table.sort(files)
+  return files
+end
+
 --- Returns the challenges of each candidate that some `maelstrom test` command refers to.
 ---@param folder string
 ---@param candidates sim.Candidate[] the programs in the folder; this function appends the installed
@@ -238,13 +251,7 @@ end
 ---@return table<sim.Candidate, sim.Stated>
 function test_lines.read(folder, candidates)
   local root, by_candidate = folder:gsub("/+$", ""), {}
-  local files = lists.filter(projects.files(root, SMALL), function(path)
-    local name = tree.name(path):lower()
-    return lists.find(FILES, function(pattern) return name:find(pattern) end)
-      or not name:find(".", 2, true) and launch.first_line(path):find("^#!")
-  end)
-  table.sort(files)
-  for _, file in ipairs(files) do
+  for _, file in ipairs(test_lines.files(root)) do
     local lines = lines_of(file)
     local is_only = not lists.find(lines, function(line) return line.bin ~= lines[1].bin end)
     for _, line in ipairs(lines) do
