@@ -21,13 +21,15 @@ local reasons = require "sim.show.account.reasons"
 local tried = require "sim.verdict.tried"
 local verdicts = require "sim.show.verdict"
 
--- The most seeds that run without --seeds. The actual number depends on the messages and operations
--- of the first run, and not on its duration. So a command gives the same answer on every machine
--- that is quick enough.
+-- The most seeds that run without --seeds. The actual number depends on the messages, bytes and
+-- operations of the first run, and not on its duration. So a command gives the same answer on every
+-- machine that is quick enough.
 local MOST_SEEDS = 10
 -- Without --seeds or --for, a challenge runs as many seeds as a budget of messages allows. Lua
--- scripts and other programs have separate budgets. An operation costs OPERATION messages.
-local SCRIPT_BUDGET, PROGRAM_BUDGET, OPERATION = 600000, 300000, 4
+-- scripts and other programs have separate budgets. An operation costs OPERATION messages, and
+-- MESSAGE_BYTES cost one more.
+local SCRIPT_BUDGET, PROGRAM_BUDGET, OPERATION, MESSAGE_BYTES = 600000, 300000, 4, 128
+local FEW_SEEDS = 3 -- large messages alone never leave a program with fewer seeds
 
 -- A challenge with at least this many operations per second first runs at a tenth of its rate.
 local HEAVY_RATE = 1000
@@ -189,7 +191,8 @@ function grade.seeds(state, has_time)
   end
   local budget = engine.is_script and SCRIPT_BUDGET or PROGRAM_BUDGET
   local size = math.max(1, first.messages + OPERATION * first.operations)
-  return math.max(1, math.min(MOST_SEEDS, budget // size))
+  local with_bytes = math.max(FEW_SEEDS, budget // (size + first.bytes // MESSAGE_BYTES))
+  return math.max(1, math.min(MOST_SEEDS, budget // size, with_bytes))
 end
 
 --- Returns the outcome of a run as judged by one challenge's limits. Challenges such as 3d and 3e

@@ -44,6 +44,7 @@ local PORTION = 200
 ---@field opts sim.Description
 ---@field take fun(outcome: table)
 ---@field entry sim.Entry? the challenge and the user's program; nil for a run of Hearsay's solution
+---@field is_needless (fun(): boolean)? whether an earlier seed has meanwhile settled the grade
 ---@field place integer? the entry's position in the list, which breaks ties when jobs are sorted
 
 ---@class sim.RunCount a progress bar and its count, which several calls of run() may share
@@ -56,6 +57,13 @@ local rounds = {}
 ---@return sim.RunCount
 local function new_count(all)
   return { shown = progress.new("runs", all), done = 0 }
+end
+
+---@param jobs sim.RunJob[] the jobs that wait for one run
+---@return boolean
+local function is_awaited(jobs)
+  return lists.find(jobs, function(job) return not (job.is_needless and job.is_needless()) end)
+    ~= nil
 end
 
 -- Runs a list of jobs. Jobs with the same options share one run, as 3d and 3e do for the same
@@ -82,13 +90,15 @@ local function run(steps, wanted, deadline, count)
       local range = { first = 1, count = #runs, threads = not is_virtual and 1 or wanted.threads,
         deadline = deadline, is_eager = true, keeps_ended = true, on_stall = wanted.on_stall }
       local job = { task = "sim.challenge.task", runs = runs, seeds = 1, data = has_fallen_back }
-      sweep.run(job, range, function(place, outcome)
+      local progress_note = sweep.run(job, range, function(place, outcome)
         shown:clear()
         for _, step in ipairs(takers[place]) do
           step.take(step.entry and grade.attempt_for(step.entry.task, outcome) or outcome)
         end
-        count.done = count.done + #takers[place]
+        count.done, takers[place] = count.done + #takers[place], {}
+        return not lists.find(takers, is_awaited)
       end, function() shown:step(count.done) end)
+      sweep.tell(progress_note, shown)
     end
   end
 end
@@ -251,29 +261,52 @@ local function first_job(round, state, place)
   end }
 end
 
+-- Returns the job for a later seed. Without --seeds, the seeds end at the first one that clearly
+-- fails. Later ones are dropped even if they have finished, so the threads do not affect the grade.
+---@param state sim.GradeState
+---@param offset integer how many seeds come before this one
+---@param wanted sim.Wanted
+---@param listener sim.Listener
+---@return sim.RunJob
+local function later_job(state, offset, wanted, listener)
+  local seed = state.opts.seed + offset
+  local function is_needless()
+    return offset >= state.seeds
+  end
+  local function take(outcome)
+    if is_needless() then
+      return
+    end
+    failure.need(not outcome.problem, outcome.problem)
+    if outcome.is_enough and not wanted.seeds then
+      state.seeds = offset + 1
+      state.attempts = lists.filter(state.attempts, function(other) return other.seed < seed end)
+    end
+    table.insert(state.attempts, outcome)
+    note_if_final(state)
+    listener.ran(state, outcome)
+  end
+  return { entry = state.entry, take = take, is_needless = is_needless,
+    opts = description.vary(state.opts, { seed = seed }) }
+end
+
 -- Returns the jobs for later seeds, interleaved: the second seed of each entry, then the third, and
 -- so on.
 ---@param states sim.GradeState[]
+---@param wanted sim.Wanted
 ---@param listener sim.Listener
 ---@param from integer the number of each entry's first seeds to skip
 ---@param most integer the maximum number of seeds of an entry, including the skipped ones
 ---@return sim.RunJob[]
-local function later_steps(states, listener, from, most)
+local function later_steps(states, wanted, listener, from, most)
   local steps, offset = {}, from
   repeat
     local has_more = false
     for _, state in ipairs(states) do
-      local function take(outcome)
-        failure.need(not outcome.problem, outcome.problem)
-        table.insert(state.attempts, outcome)
-        note_if_final(state)
-        listener.ran(state, outcome)
-      end
       local is_wanted = offset < math.min(state.seeds or 0, most)
       has_more = has_more or is_wanted
       if is_wanted and offset >= #state.attempts then
-        table.insert(steps, { entry = state.entry, take = take,
-          opts = description.vary(state.opts, { seed = state.opts.seed + offset }) })
+        table.insert(steps, later_job(state, offset, wanted, listener))
       end
     end
     offset = offset + 1
@@ -308,7 +341,7 @@ local function run_first(states, wanted, listener)
     end
   end
   run_ready()
-  run(later_steps(states, listener, 1, EARLY_SEEDS), wanted)
+  run(later_steps(states, wanted, listener, 1, EARLY_SEEDS), wanted)
   table.sort(round.later, is_lighter)
   run(lists.append(round.later, round.ours), wanted)
   run(round.faulty, wanted)
@@ -335,7 +368,7 @@ local function run_rest(states, wanted, listener, deadline)
   listener.more(deadline and deadline - machine.now())
   local count, from = new_count(left), 1
   while from < most and has_time() do
-    run(later_steps(states, listener, from, from + PORTION), wanted, deadline, count)
+    run(later_steps(states, wanted, listener, from, from + PORTION), wanted, deadline, count)
     from = from + PORTION
   end
 end

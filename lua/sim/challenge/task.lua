@@ -29,6 +29,9 @@ local HOPELESS = 10
 -- A challenge limits the messages per operation. To bound the messages of a whole run, we assume
 -- this many times the planned operations, to allow for random variation and the final reads.
 local MARGIN = 1.2
+-- A figure varies from seed to seed, so other seeds may meet a limit that it exceeds by less than
+-- this factor.
+local NEAR = 1.25
 local TICK = 0.05 -- simulated seconds between two checks of the bounds on messages and work
 local SAMPLING = 0.25 -- seconds between two samples of this machine's load
 -- A run in virtual time is stopped once its work exceeds this, which takes a few minutes. One unit
@@ -48,6 +51,7 @@ local OVERLOADED = "It failed in real time, but this machine was overloaded. Try
 ---@field limit string? a simulator limit that may be the reason why the run did not pass
 ---@field figures table the run's messages per operation, its latencies and so on
 ---@field messages integer
+---@field bytes integer the size of those messages
 ---@field is_judged boolean whether each kind of operation worked, and the checker had enough data
 ---@field agree boolean? whether the nodes end with the same data; nil if they were not compared
 ---@field has_diverged boolean? true if the nodes' data differ, and not merely their committed
@@ -55,8 +59,8 @@ local OVERLOADED = "It failed in real time, but this machine was overloaded. Try
 ---@field exit_place string? if a node has exited: "file:line" of its error, or "" without one
 ---@field why_no_node string? the reason why the program is no node at all, if the run shows that
 ---@field has_printed boolean whether a node wrote to its log
----@field is_enough boolean true if more seeds would only repeat this result, for example because a
----   node exited before init, or retried forever
+---@field is_enough boolean true if more seeds would tell the user nothing new, because the run has
+---   clearly failed, or its nodes did not even start
 ---@field is_cut_short boolean? true if the run was stopped early and fails, as when it sends far
 ---   too many messages. Its figures are then incomplete
 ---@field command string the command that repeats the run
@@ -162,6 +166,17 @@ local function why_no_node(run)
     or nil
 end
 
+-- Returns whether a run fails only because it narrowly misses the limits of its challenge.
+---@param run sim.Run
+---@param decision sim.Decision
+---@return boolean
+local function is_near_miss(run, decision)
+  local missed = decision.cause and decision.cause.evidence.missed
+  return missed ~= nil and not lists.find(missed, function(row)
+    return run.details.figures[row.key] >= NEAR * challenges.tasks[run.challenge].limits[row.key]
+  end)
+end
+
 ---@param run sim.Run
 ---@param decision sim.Decision
 ---@return sim.Account
@@ -179,7 +194,7 @@ local function attempt_of(run, has_fallen_back)
   local again, counts = repeat_of(run, decision), doubts.count_served(run)
   local attempt = { seed = run.opts.seed, figures = keys.figures(run, decision),
     operations = counts.operations, ok = counts.ok, served = counts.served,
-    messages = run.results.net.all["msg-count"],
+    messages = run.results.net.all["msg-count"], bytes = run.counts.bytes,
     command = results.command(run, again, decision), arguments = printer.words(again),
     words = results.command_words(run, again, decision),
     passes = given_up and "unknown" or decision.valid,
@@ -202,8 +217,8 @@ local function attempt_of(run, has_fallen_back)
     return found.evidence.excuses == "run" or found.evidence.excuses == "all"
   end)
   attempt.limit = attempt.account.limit or wide and headline.phrase(wide, run) or nil
-  attempt.is_enough = not run.workers[1] or attempt.is_cut_short
-    or decision.checker_valid == false and finding.with(findings, "costly") ~= nil
+  attempt.is_enough = not run.workers[1]
+    or attempt.passes == false and not is_near_miss(run, decision)
   attempt.is_judged = not (finding.first(run.findings, "no success")
     or finding.with(run.findings, "gives no verdict"))
   return attempt

@@ -44,7 +44,8 @@ local challenge = {
       .. "is all by default, and PROGRAM the current folder.",
     "Each challenge runs with at least three random seeds, or with one if it is slow. More seeds "
       .. "follow until the time limit of --for is reached. "
-      .. "Every seed must pass. Ctrl-C prints the results so far. A pass is "
+      .. "Every seed must pass, so a clear failure ends the challenge, unless you give --seeds. "
+      .. "Ctrl-C prints the results so far. A pass is "
       .. "marked with ! if many operations failed, if the nodes end with different data, or if a "
       .. "run leaves another doubt. A proven bug fails it, even if Maelstrom overlooks that bug.",
     "Without a name it lists the challenges, and the program that you last tried with each.",

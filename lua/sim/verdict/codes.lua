@@ -77,7 +77,6 @@
 ---| "survived exit" # a program exited unexpectedly, and the run continued
 ---| "failed operations" # the finding depends on operations that did not succeed
 ---| "measured" # the finding depends on figures, which a simulator limit may distort
----| "costly" # a run that fails with this finding takes so long that one seed is enough
 
 ---@class (exact) sim.CodeEntry
 ---@field code sim.Code
@@ -128,7 +127,7 @@ return {
   { code = "slow reply", class = "hang", mark = "SAME",
     except = { slowed = "DOUBT", latency = "VALID" },
     meaning = "the run fails only because a client gave up on a reply" },
-  { code = "late", class = "hang", mark = "SAME", traits = { "delay", "costly" },
+  { code = "late", class = "hang", mark = "SAME", traits = { "delay" },
     except = { latency = "VALID" },
     meaning = "values arrive, but so late that Maelstrom calls them lost" },
   { code = "late recovery", class = "hang", mark = "SAME", traits = { "delay" },
@@ -204,7 +203,7 @@ return {
     meaning = "a script had no handler for a message of a node" },
   { code = "bad field", class = "violation", mark = "DOUBT", traits = { "incident" },
     meaning = "a message from a node lacked a field that its handler declares" },
-  { code = "endless retries", class = "hang", mark = "DOUBT", traits = { "stall", "costly" },
+  { code = "endless retries", class = "hang", mark = "DOUBT", traits = { "stall" },
     except = { latency = "VALID" },
     meaning = "a node repeats a failing request without a pause" },
   { code = "hung", class = "hang", mark = "DOUBT", traits = { "stall" },

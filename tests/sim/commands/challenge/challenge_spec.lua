@@ -66,7 +66,7 @@ describe("./sim challenge", function()
         return { type = "echo_ok", echo = msg.body.echo }
       end)
     ]])
-    assert.matches("^ ✘ 1  Echo\n +0 of 10 seeds passed.*\n +✘ seed 1: INVALID: "
+    assert.matches("^ ✘ 1  Echo\n +0 of 1 seed passed.*\n +✘ INVALID: "
       .. "script error on n0: late.lua:3: too late\n", challenge("1 late.lua").out)
   end)
 
@@ -101,10 +101,10 @@ describe("./sim challenge", function()
         return { type = "echo_ok", echo = not is_wrong and msg.body.echo or "?" }
       end)
     ]])
-    local result, status = graded("1 moody.lua")
+    local result, status = graded("1 moody.lua --seeds 10")
     assert.same({ 1, false, 10, true }, { status, result.passed, result["seed-count"],
       result.runs[1].passed })
-    local ran = challenge("echo moody.lua")
+    local ran = challenge("echo moody.lua --seeds 10")
     assert.matches(("^ ✘ 1  Echo\n +%d of 10 seeds passed"):format(result["passed-count"]), ran.out)
     assert.equal(1, again(shell.next_command(ran.out)).status)
     local one = graded("1 moody.lua --seed 7 --seeds 1")

@@ -135,6 +135,21 @@ end)]])
       interrupt("challenge 2 mine.lua").out)
   end)
 
+  it("say how far a long run had come when ^C ends it", function()
+    sh:write("mine.lua", [[local node = require "hearsay"
+      node.on("echo", function(msg) return { type = "echo_ok", echo = msg.body.echo } end)
+      node.on("count", function() end)
+      node.after(2, function()
+        for i = 1, 5000 do node.send(node.id, { type = "count", i = i, text = ("x"):rep(3000) }) end
+        node.every(0.001, function() for _ = 1, 1e6 do end end)
+      end)]])
+    local progress = "the load was at %d%.%d of 10 s, and the nodes had sent 5,000 messages%. "
+      .. "By type, the latest messages are 100%% count%."
+    assert.matches("in seed 1, " .. progress, interrupt("challenge 1 mine.lua").err)
+    assert.matches("UNKNOWN interrupted.* Interrupted: the cluster: " .. progress,
+      (interrupt("test mine.lua --challenge 1 --no-report").out:gsub("%s+", " ")))
+  end)
+
   it("keep a verdict when ^C ends its repeat", function()
     sh:write("mine.lua", star({ TRIES = "0" }) .. [[node.after(50, function()
       node.every(0.001, function() for _ = 1, 1e6 do end end) end)]])
