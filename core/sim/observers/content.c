@@ -23,7 +23,7 @@ struct field {
 static bool open_body(struct fields *f, struct slice line)
 {
   struct json_reader *r = &f->reader;
-  struct slice key;
+  struct slice key = {};
   *f = (struct fields){};
   json_reader_init(r, line, JSON_WIDE_DEPTH, &f->scratch);
   r->takes_wide = 1;
@@ -44,7 +44,7 @@ static bool open_body(struct fields *f, struct slice line)
 static bool next_field(struct fields *f, struct field *out)
 {
   struct json_reader *r = &f->reader;
-  struct slice name;
+  struct slice name = {};
   f->has_more = f->has_more && json_next_key(r, &name) == 1;
   if (!f->has_more)
     return false;
