@@ -14,6 +14,7 @@
 ---| "no answer"
 ---| "unstored replica"
 ---| "script error"
+---| "endless start"
 ---| "slow reply"
 ---| "late"
 ---| "late recovery"
@@ -124,6 +125,9 @@ return {
   { code = "script error", class = "crash", mark = "OVERLOOKED",
     except = { strict = "INVALID", latency = "DEFECT", lenient = "DEFECT" },
     meaning = "a node had an uncaught error; a server's log does not count" },
+  { code = "endless start", class = "hang", mark = "OVERLOOKED", traits = { "incident", "stall" },
+    except = { hearsay = "INVALID", strict = "INVALID", latency = "UNKNOWN", lenient = "DEFECT" },
+    meaning = "a script's `on_init` has not returned a minute after the run, so it never serves" },
   { code = "slow reply", class = "hang", mark = "SAME",
     except = { slowed = "DOUBT", latency = "VALID" },
     meaning = "the run fails only because a client gave up on a reply" },

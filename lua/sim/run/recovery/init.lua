@@ -8,6 +8,7 @@ local keeps_serving = require "sim.run.recovery.keeps_serving"
 local lists = require "sim.base.lists"
 local serves = require "sim.run.recovery.serves"
 local shows_changes = require "sim.run.recovery.shows_changes"
+local starts = require "sim.run.recovery.starts"
 local steady = require "sim.run.recovery.steady"
 local stuck = require "sim.run.recovery.stuck"
 local timeline = require "sim.record.timeline"
@@ -67,6 +68,10 @@ function recovery.probe(run, found, counted)
   -- A fault is blamed for a stuck node only if the run without faults has none.
   if run.control and run.problems[1] then
     keep(stuck(run, found.unserved))
+  end
+  -- The start of each script has ended.
+  if not (run.is_control or run.problems[1] or found.has_finished) then
+    starts(run)
   end
 end
 

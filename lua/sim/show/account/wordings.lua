@@ -54,6 +54,7 @@ return {
   ["no answer"] = {},
   ["unstored replica"] = { headline = "alone", topic = "problem" },
   ["script error"] = { headline = "alone", topic = "other script error", next = "story" },
+  ["endless start"] = { headline = "alone", topic = "problem" },
   ["slow reply"] = { phrase = timing.slow_reply },
   ["late"] = { phrase = timing.delay, next = "story" },
   ["late recovery"] = { phrase = timing.delay, next = "story" },
