@@ -29,7 +29,8 @@ local timeline = require "sim.record.timeline"
 
 --- Why a longer wait was inconclusive. "bound": a repeat reached the limit on its work.
 --- "interrupted": the user stopped the wait. "failed": a repeat could not run to its end.
----@alias sim.WaitGap "bound"|"interrupted"|"failed"
+--- "proven": the run did not wait, since it has a wrong result too.
+---@alias sim.WaitGap "bound"|"interrupted"|"failed"|"proven"
 
 ---@class (exact) sim.Delay
 ---@field seconds number the time from the end of the load until the values or answers had arrived

@@ -99,13 +99,17 @@ end
 local function drive(run, how)
   local world, found = run.world, {}
   topology_setup.start(run)
-  local message = run:try(make_history, how, found)
+  local message, status = run:try(make_history, how, found)
   run.counts, run.duration_us = run:count_messages(), found.duration_us or run:time_us()
   run.services = declared.snapshot(run.cluster)
   topology_setup.finish(run) -- like the counts, its figures leave out the operations that follow
   local control <close> = run.control
-  message = message or run:try(ending.check_nodes, how, found)
-  run.interrupted = message and select(2, world:ending()) or control and control.is_interrupted
+  if not message then
+    message, status = run:try(ending.check_nodes, how, found)
+  end
+  -- An interrupt may end a checker too, which the world does not notice.
+  run.interrupted = message and (status == failure.INTERRUPTED or select(2, world:ending()))
+    or control and control.is_interrupted
   diagnosis.conclude(run, message)
   run.cluster:take_notes(run.opts.nodes)
   exit_warnings.collect(run)

@@ -21,6 +21,9 @@
 ---    repeated only to explain that (late_values.lua). A probe's write might repair what a node
 ---    lacks, so a run with --recovery does this before its probes.
 ---
+--- A wrong result, such as a value that nobody sent, fails the run whatever comes later. Such a run
+--- gets no wait in stages 3 and 6, and only the probes that need no long wait.
+---
 --- When is a value lost? A value is missing if the first final reads lack it. Then:
 ---
 --- - It is lost if it is still missing when the waits end.
@@ -107,13 +110,13 @@ end
 ---@param found sim.Found gets the results
 ---@param stop_census fun()
 function ending.complete_history(run, how, found, stop_census)
-  local message = run:try(read_until_known, how, found, stop_census)
+  local message, status = run:try(read_until_known, how, found, stop_census)
   local counted = rounds.counting(run, how.loss ~= nil)
   if counted then
     table.move(counted.history, #run.history + 1, #counted.history, #run.history + 1, run.history)
     found.counted, found.checked = counted, not run.cluster.services and counted.checked or nil
   end
-  failure.need(not message, message)
+  failure.need(not message, message, status)
   local pass = rounds.late_pass(run)
   if pass and how.loss then
     found.wait, found.duration_us = how.loss, pass.missed.duration_us or pass.missed.ended_us
@@ -139,7 +142,9 @@ function ending.check_nodes(run, how, found)
     found.lateness = late_values.before_probes(run, found, checked(), how.max_wait)
   end
   found.has_compared_replicas = replicas.compare(run, checked, found.contents)
-  recovery.probe(run, found, found.counted)
+  recovery.probe(run, found, found.counted, function()
+    return not run.is_control and late_values.has_proven_failure(run, found, checked())
+  end)
 end
 
 return ending

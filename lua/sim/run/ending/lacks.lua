@@ -3,17 +3,35 @@
 local finding = require "sim.verdict.finding"
 local histories = require "sim.record.history"
 local lists = require "sim.base.lists"
+local policy = require "sim.verdict.policy"
+local refutations = require "sim.checkers.refutations"
 
 local lacks = {}
 
 -- The names of the defects and kafka errors that mean missing data, as opposed to wrong data.
 local LACKS = { "hidden messages", "lost commits", "unseen", "lost-write" }
 
+-- The names of the defects that clients have seen happen, so that no later event can explain them.
+local WRONGS = { "invented values", "values twice", "refused values", "wrong replies",
+  "malformed replies", "second replies" }
+
 ---@param found sim.Finding
 ---@return boolean
 function lacks.may_be(found)
   return finding.refutes_history(found) or found.code == "diverged"
     or found.code == "defect" and lists.contains(LACKS, found.location)
+end
+
+--- Whether a run is invalid for a wrong result, whatever its nodes may do later.
+---@param run sim.Run
+---@param result table the result of its workload's checker
+---@param findings sim.Finding[]
+---@return boolean
+function lacks.is_beyond_doubt(run, result, findings)
+  local wrong = lists.find(findings, function(found)
+    return found.code == "defect" and lists.contains(WRONGS, found.location)
+  end)
+  return refutations.has(result) or wrong ~= nil and policy.of(run).defect ~= "DEFECT"
 end
 
 --- Whether a finding might only mean that values had not arrived by the end of the run. It is false

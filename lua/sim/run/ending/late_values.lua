@@ -31,11 +31,11 @@ local late_values = {}
 
 local PASSED = { ["valid?"] = true, ["by-f"] = {} } -- stands for the checkers that need no look
 
--- Returns the findings of the checkers that may only mean that values are missing.
+-- Returns the findings of the checkers.
 ---@param record sim.Run
 ---@param checked sim.CheckedWorkload
 ---@return sim.Finding[]
-local function lacks_in(record, checked)
+local function findings_of(record, checked)
   local all = { workload = checked.result, details = checked.details, stats = PASSED,
     availability = PASSED,
     converged = record.contents and convergence.check(record.contents, record.rules.contents.noun) }
@@ -46,7 +46,7 @@ local function lacks_in(record, checked)
   end
   detect_history(record, report, all)
   detect_defects(record, report, all)
-  return lists.filter(findings, lacks.may_be)
+  return findings
 end
 
 --- A failure that more time may explain.
@@ -54,16 +54,21 @@ end
 ---@field record sim.Run
 ---@field counted sim.EndRound?
 ---@field checked sim.CheckedWorkload
----@field findings sim.Finding[] the findings that may only mean that values are missing
+---@field findings sim.Finding[] all findings so far
 
--- Waits until the reads lack nothing, and returns the result.
+-- Waits until the reads lack nothing, and returns the result. A failure that is proven anyway gets
+-- no wait.
 ---@param run sim.Driver
 ---@param lack sim.Lack
 ---@param max_wait integer? see sim.RunHow
 ---@return sim.Lateness
 local function wait(run, lack, max_wait)
-  local is_in_history = run.rules.final
-    and lists.find(lack.findings, function(found) return found.code ~= "diverged" end)
+  if lacks.is_beyond_doubt(lack.record, lack.checked.result, lack.findings) then
+    return { wait = { gap = "proven" } }
+  end
+  local is_in_history = run.rules.final and lists.find(lack.findings, function(found)
+    return lacks.may_be(found) and found.code ~= "diverged"
+  end)
   ---@type sim.Look
   local function look(round, previous)
     if previous and is_in_history then
@@ -80,7 +85,7 @@ local function wait(run, lack, max_wait)
     local record = records.extend(lack.record,
       { history = round.history, contents = round.contents, wait = false })
     round.is_last = not (is_in_history and checked.result["valid?"] == false)
-      and not lacks_in(record, checked)[1]
+      and not lists.find(findings_of(record, checked), lacks.may_be)
     return round.is_last
   end
   local settled = open_wait.run(run, { role = "explanation", follows = lack.counted, look = look,
@@ -89,14 +94,14 @@ local function wait(run, lack, max_wait)
   return { wait = open_wait.in_vain(run, settled), arrival = rounds.arrival(run, "explanation") }
 end
 
--- Returns the findings for which a run should wait, or nil if it should not.
+-- Whether a run lacks values that no wait has looked for yet.
 ---@param run sim.Run
 ---@param findings sim.Finding[]
----@return sim.Finding[]?
-local function worth_a_wait(run, findings)
+---@return boolean
+local function may_be_late(run, findings)
   local first = lists.find(findings, lacks.may_be)
   local has_waited = first and first.code ~= "diverged" and own_workload.reads_again(run)
-  return not has_waited and lacks.values(run, first) and lists.filter(findings, lacks.may_be) or nil
+  return not has_waited and lacks.values(run, first)
 end
 
 -- Describes the first uncaught error in the nodes' logs.
@@ -110,6 +115,17 @@ local function script_error(run)
     end
   end
   return nil
+end
+
+--- Whether a run is invalid whatever its nodes may do later, so that no probe needs to wait long.
+---@param run sim.Driver
+---@param found sim.Found
+---@param checked sim.CheckedWorkload
+---@return boolean
+function late_values.has_proven_failure(run, found, checked)
+  return lacks.is_beyond_doubt(run, checked.result, {})
+    or found.lateness ~= nil and found.lateness.wait.gap == "proven"
+    or run.opts.strict and not run.opts.engine.server and script_error(run) ~= nil
 end
 
 --- Whether a run must wait for missing values before its probes, if it lacks any. A run with a
@@ -132,9 +148,9 @@ function late_values.before_probes(run, found, checked, max_wait)
   local record = records.freeze(run, found)
   record.results = { workload = checked.result }
   record.stale_reads = stale.blame(run.cluster.stale_answers or {}, record)
-  local findings = worth_a_wait(record, lacks_in(record, checked))
-  return findings and wait(run,
-    { record = record, counted = found.counted, checked = checked, findings = findings }, max_wait)
+  local lack = { record = record, counted = found.counted, checked = checked,
+    findings = findings_of(record, checked) }
+  return may_be_late(record, lack.findings) and wait(run, lack, max_wait) or nil
 end
 
 --- Waits for the values that a judged run lacks. Its record stays valid if the wait fails. Servers
@@ -146,15 +162,14 @@ end
 function late_values.after_verdict(run, record, counted)
   local has_proven_bug = finding.first(record.findings, "script error")
     or finding.first(record.findings, "endless retries")
-  local findings = not (record.interrupted or record.problems[1] or has_proven_bug
-    or run.opts.engine.server) and worth_a_wait(record, record.findings)
-  if not findings then
+  if record.interrupted or record.problems[1] or has_proven_bug or run.opts.engine.server
+    or not may_be_late(record, record.findings) then
     return nil
   end
   record.was_judged_undisturbed = not interrupts.is_pending()
   local checked = { result = record.results.workload, details = record.details.workload }
   local lateness, message = failure.catch(wait, run,
-    { record = record, counted = counted, checked = checked, findings = findings })
+    { record = record, counted = counted, checked = checked, findings = record.findings })
   local crash = message or script_error(run)
   if message and (interrupts.is_pending() or select(2, run.world:ending())) then
     return { wait = { gap = "interrupted" } }

@@ -81,8 +81,10 @@ local function assess(run, round, has_read_again)
   local may_call = run.cluster.services and (run.opts.engine.is_virtual or not is_good)
   round.is_behind = behind
   round.is_read = behind or behind == nil and (has_read_again or not is_good)
-  round.is_last = run.opts.quiet_time ~= nil or not (round.is_read or may_call)
   round.extent = not is_good and open_wait.extent(result) or nil
+  -- Further errors beside a refutation may still be late calls, which must not get the blame.
+  local is_proven = refutations.has(result) and round.extent == 0
+  round.is_last = is_proven or run.opts.quiet_time ~= nil or not (round.is_read or may_call)
   return is_good
 end
 

@@ -24,22 +24,25 @@ local timeline = require "sim.record.timeline"
 
 local recovery = {}
 
---- Runs the checks in order, until one finds a stuck node. Raises a failure if the run ends.
+--- Runs the checks in order, until one finds a stuck node. A run that has failed for certain gets
+--- none of the further probes, which may take long. Raises a failure if the run ends meanwhile.
 ---@param run sim.Driver
 ---@param found sim.Recovered gets the results
 ---@param counted sim.EndRound? the round with which the history ends
-function recovery.probe(run, found, counted)
+---@param has_failed fun(): boolean whether the run is invalid whatever its nodes may do later
+function recovery.probe(run, found, counted, has_failed)
   local function keep(result)
     for name, fact in pairs(result) do
       found[name] = fact or nil
     end
   end
-  local function can_probe()
-    return found.serving and not (run.problems[1] or found.has_finished)
-  end
   -- Each node answers each kind of operation.
   if run.opts.recovery then
     keep(serves(run))
+  end
+  local is_open = found.serving and not has_failed()
+  local function can_probe()
+    return is_open and not (run.problems[1] or found.has_finished)
   end
   -- A new change becomes visible at the node that accepted it.
   if can_probe() and run.rules.new_work and (run.faults[1] or run.is_control) then

@@ -20,6 +20,7 @@ local GAPS = {
   bound = "a longer wait would take too long to simulate",
   interrupted = "the longer wait was interrupted",
   failed = "the repeat with a longer wait ran out of memory or hit another limit",
+  proven = "the run did not wait, since it fails in any case",
 }
 
 local IN_VIRTUAL_TIME = "In virtual time, as under explore, a run can wait for an hour."

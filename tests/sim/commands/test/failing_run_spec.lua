@@ -171,6 +171,16 @@ describe("the wait for late values", function()
     assert.is_nil(follow(LATE .. "node.after(1, function() error('oh') end)").wait)
   end)
 
+  it("does not follow a value that nobody sent, and says so", function()
+    local INVENTS = LATE .. "node.after(1, function() values:add(-7) end)"
+    for _, words in ipairs({ {}, { "--recovery", "60" } }) do
+      local lost, _, repeats = follow(INVENTS, table.unpack(words))
+      assert.same({ "INVALID", { gap = "proven" }, 0 }, { lost.decision.mark, lost.wait, repeats })
+    end
+    assert.matches("may be late: the run did not wait", sim("test", INVENTS).text)
+    assert.equal("late", follow(INVENTS, "--no-strict").decision.cause.code)
+  end)
+
   it("also follows a user's fault", function()
     -- Any path counts as a user's file. A temporary one would give the fault other random numbers.
     local late = follow(LATE, "--nemesis", "lua/sim/nemesis/faults/pause.lua")

@@ -88,6 +88,30 @@ describe("--recovery", function()
     end)
   end)
 
+  it("outlasts no timer once the history is refuted", function()
+    local function mark_and_tick(read)
+      local run = bench.run(([[local values = {}
+        node.every(50, function() node.log("tick ", node.now()) end)
+        node.on("write", function(msg)
+          values[msg.body.key] = msg.body.value
+          return { type = "write_ok" }
+        end)
+        node.on("cas", function(msg)
+          if values[msg.body.key] ~= msg.body.from then return nil, errors.new(22) end
+          values[msg.body.key] = msg.body.to
+          return { type = "cas_ok" }
+        end)
+        node.on("read", function(msg)
+          if not values[msg.body.key] then return nil, errors.new(20) end
+          return { type = "read_ok", value = %s }
+        end)]]):format(read), "-w lin-kv --node-count 1 --concurrency 4 --rate 30 --time-limit 4 "
+        .. "--recovery 5 --outlast-timers")
+      return { run.decision.mark, run.logs.n0:find("tick") ~= nil }
+    end
+    assert.same({ "VALID", true }, mark_and_tick("values[msg.body.key]"))
+    assert.same({ "INVALID", false }, mark_and_tick("values[msg.body.key] + 100"))
+  end)
+
   it("needs a cas that succeeds", function()
     local run = bench.run([[
       node.on("write", function() return { type = "write_ok" } end)
