@@ -25,7 +25,7 @@ function outage_lab.start(command, options)
   local script = table.remove(args, 1)
   local is_set = script:find("_set")
   local all = { nodes = 3, latency = 10, args = args, strict = true,
-    topology = not is_set and "total" or nil }
+    topology = script:find("3c") and "total" or nil } -- the others choose their own graphs
   for name, value in pairs(options or {}) do
     all[name] = value
   end
