@@ -210,7 +210,7 @@ end
 -- until the function has seen that the change is missing: the network may have delivered it twice.
 function Store:change(key, fn, default, is_repeatable)
   key, default = copies.of(key), copies.of(default) -- they may change while this call waits
-  local in_doubt, refused
+  local in_doubt, refused, has_lost_race
   local function see(old)
     local new, problem = fn(old)
     refused = new == nil and refused
@@ -218,6 +218,7 @@ function Store:change(key, fn, default, is_repeatable)
   end
   local value, err = retry.call(function(attempt)
     local value, err, is_refused = self:try(key, see, default, attempt)
+    has_lost_race = is_refused and err.name == "precondition_failed"
     if value == nil and not err.definite then
       in_doubt = err
     elseif is_refused and is_repeatable and err.name ~= "abort" then
@@ -233,6 +234,10 @@ function Store:change(key, fn, default, is_repeatable)
   })
   if value ~= nil then
     return value
+  elseif has_lost_race and not refused then
+    -- A client would take the cas's own error for a statement about its request.
+    err = errors.new("txn_conflict", ("%s: others kept changing key %s until the deadline")
+      :format(self.service, json.encode(key)))
   end
   return nil, in_doubt or refused and errors.new("timeout", ("%s: nothing was read of key %s "
     .. "after its last cas: %s"):format(self.service, json.encode(key), tostring(refused))) or err
@@ -258,7 +263,7 @@ end
 --   that is an error
 -- @return[1] the new value, or the old one if `fn` returned nil
 -- @treturn[2] nil
--- @treturn[2] err after the deadline the last error, such as precondition_failed
+-- @treturn[2] err after the deadline the last error; txn_conflict if another node was faster
 function Store:update(key, fn, default)
   check_change(key, fn, "update")
   return self:change(key, fn, default, false)
