@@ -47,7 +47,7 @@ local OWN_MAP = [[local values = {}
     end
     return has_changed
   end }
-  share(object, { name = "prices", window = %g })]]
+  share(object, { name = "prices", window = %g, durable = false })]]
 local PUT_OWN = "values[key] = math.max(values[key] or 0, value)"
 
 describe("shared objects", function()
