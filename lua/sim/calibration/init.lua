@@ -180,6 +180,7 @@ local function observe(opts, changes, tick)
   found.ignores_probes = found.has_sockets and not run.rules.checks_probes or nil
   found.is_maelstroms = run.policy == "maelstrom"
   found.has_own_workload = extension.is_file(run.workload)
+  found.has_model = run.rules.has_model
   found.has_final_reads = run.rules.final ~= nil
   found.reads_back = run.rules.read_back ~= nil
   found.needs_converge = needs_converge(run)

@@ -59,6 +59,7 @@ local scales = require "sim.calibration.scales"
 ---@field is_maelstroms boolean? the program is a node for one of Maelstrom's workloads, not a
 ---   server
 ---@field has_own_workload boolean? the workload is a file of the user
+---@field has_model boolean? the workload has a `model`
 ---@field has_final_reads boolean? the workload ends with final reads
 ---@field reads_back boolean the workload supports --read-back
 ---@field needs_converge boolean without --converge, nothing checks that the nodes end with the same

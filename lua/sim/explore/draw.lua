@@ -8,6 +8,7 @@ local description = require "sim.options.description"
 local extension = require "sim.base.extension"
 local from = require "sim.options.from"
 local lists = require "sim.base.lists"
+local loads = require "sim.explore.loads"
 local plans = require "sim.explore.plan"
 local randoms = require "hearsay.random"
 local workloads = require "sim.workloads"
@@ -89,6 +90,17 @@ local function yield_to_user(changes, opts, plan, strategy)
   changes["node-count"] = changes["node-count"] and plans.node_count(plan, changes["node-count"])
 end
 
+-- Lowers the number of clients that a strategy has chosen to what a model can check.
+---@param changes sim.Changes
+---@param opts sim.Description
+local function limit_clients(changes, opts)
+  local clients = changes.concurrency
+  if clients and clients.per_node then
+    local each = math.max(1, loads.MODEL_CLIENTS // (changes["node-count"] or #opts.nodes))
+    changes.concurrency = { count = math.min(clients.count, each), per_node = true }
+  end
+end
+
 -- Whether the runs wait as long as their nodes need, see sim.run.ending.own_workload.
 ---@param opts sim.Description
 ---@return boolean
@@ -121,6 +133,9 @@ return function(opts, seed, plan)
   end
   local own_seed = changes.seed -- set if the strategy repeats an earlier run
   yield_to_user(changes, opts, plan, strategy)
+  if traits.has_model then
+    limit_clients(changes, opts)
+  end
   if plan.unavailable then
     changes.availability = false
   end

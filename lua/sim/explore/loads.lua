@@ -14,6 +14,10 @@ local loads = {}
 --- transactions writes just one key, so a fault could never leave one partly applied.
 loads.WRITE_SKEW = "write-skew"
 
+--- The most clients that a search chooses for a workload with a model. With twice as many, the
+--- model's own search may run out of budget even on a correct service.
+loads.MODEL_CLIENTS = 12
+
 -- The share of seeds that get a random --load-style, if their strategy prefers none of the
 -- workload's styles.
 local STYLE_SHARE = 0.7

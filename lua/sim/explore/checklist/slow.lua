@@ -130,7 +130,7 @@ local function outage_of(plan, role)
   changes["quiet-time"] = not traits.has_sockets and changes.recovery or nil
   return { role = role.name or cells.ONLY_ROLE, window = window, is_long = true, after = after,
     column = name == "kill" and "long outage" or "cut off", changes = changes,
-    variation = ("crowded, for %d s"):format(window.to - START) }
+    variation = ("%sfor %d s"):format(traits.has_model and "" or "crowded, ", window.to - START) }
 end
 
 --- The options of the outage in which a script retries hundreds of times; nil if none applies.

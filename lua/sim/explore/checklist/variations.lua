@@ -81,7 +81,9 @@ local function obstacle_of(plan, variation)
         why = (plan.is_challenge and "the challenge sets --%s" or "you set --%s"):format(option) }
     end
   end
-  if variation.load == "sparse load" and not plan.traits.sample then
+  if variation.when == "crowded" and plan.traits.has_model then
+    return { name = NAMES.crowded, why = "the model cannot check so many; search without it too" }
+  elseif variation.load == "sparse load" and not plan.traits.sample then
     return { name = variation.load,
       why = "needs a built-in workload, and every node must accept writes" }
   elseif variation.load == "large cluster" and not plan.large_count then
@@ -113,10 +115,13 @@ local function applies(plan, role, variation)
 end
 
 --- Returns a number of clients per node that overflows every pool and queue that calibration has
---- seen, up to MAX_CROWD.
+--- seen, up to MAX_CROWD. A workload with a model gets only as many as the model can check.
 ---@param traits sim.Traits
 ---@return integer
 function variations.crowd(traits)
+  if traits.has_model then
+    return loads.MODEL_CLIENTS // plans.USUAL_NODES
+  end
   local count = math.max(MIN_CROWD, 2 * (traits.connections or 0))
   for _, role in ipairs(traits.roles) do
     local limits = role.capacity or {}

@@ -3,10 +3,10 @@
 --- widens the time for which a handler waits. Its runs are short, so a failure shrinks quickly.
 
 local clock = require "sim.calibration.clock"
+local loads = require "sim.explore.loads"
 local plans = require "sim.explore.plan"
 
 local SEEDS = 3
-local CLIENTS = 12 -- with twice as many, a model's search may run out of budget
 local RATE, SECONDS, OPERATIONS = 500, 3, 400
 local LATENCY = 20 -- milliseconds
 local COMPETING = 0.5 -- the share of operations that another one follows at once
@@ -26,8 +26,8 @@ return {
   end,
   draw = function(context)
     local changes = { ["node-count"] = plans.USUAL_NODES, rate = RATE, ["time-limit"] = SECONDS,
-      operations = OPERATIONS, concurrency = { count = CLIENTS }, contention = COMPETING,
-      latency = LATENCY, ["latency-dist"] = "exponential" }
+      operations = OPERATIONS, concurrency = { count = loads.MODEL_CLIENTS },
+      contention = COMPETING, latency = LATENCY, ["latency-dist"] = "exponential" }
     clock.fit(context.traits.clock, changes)
     return changes
   end,

@@ -15,6 +15,9 @@ local LENGTHS = { pause = { 2, 2, 2, 3, 6 }, ["stuck-disk"] = { 2, 8, 8 } }
 local USUAL_FAILOVER = 1 -- second
 local FIRST, GAP = 1, 1.5 -- seconds before the first outage, and between two
 local KINDS = { "pause", "stuck-disk", "pause", "pause" } -- seeds cycle through these
+-- A model notices a stale read, so its search begins with some of these seeds. They have a little
+-- --contention, which keeps a generated workload to one key in most seeds.
+local MODEL_SEEDS, COMPETING = 4, 0.1
 
 ---@param traits sim.Traits
 ---@return number seconds
@@ -47,6 +50,7 @@ local function draw(context)
   return { faults = windows, ["time-limit"] = math.ceil(from), ["node-count"] = #nodes,
     rate = tonumber(("%.2g"):format(6 / failover)), concurrency = { count = 4, per_node = true },
     latency = latency, ["latency-dist"] = "exact", ["no-head-of-line"] = true, ["key-count"] = 2,
+    contention = context.traits.has_model and COMPETING or nil,
     ["load-style"] = lists.contains(context.traits.load_styles, "unique-values") and "unique-values"
       or nil }
 end
@@ -54,6 +58,7 @@ end
 ---@type sim.Strategy
 return {
   name = "stale leader",
+  opening = function(plan) return plan.traits.has_model and MODEL_SEEDS or 0 end,
   weight = { cheap = 2, moderate = 2, costly = 8 },
   is_scheduled = true,
   min_seconds = function(traits) return FIRST + 2 * failover_of(traits) + GAP end,

@@ -17,6 +17,8 @@ local LAST_MOMENT = 0.3
 -- leader
 local READ_SHARE, AT_LEADER_SHARE = 0.8, 0.2
 local QUIET_SHARE = 0.7 -- the share of faults during which the load avoids the old leader
+-- If a model does not say which operations are reads, the old leader gets this many random ones.
+local BLIND_TRIES = 4
 
 -- Returns an operation that reads back the latest successful write. If the workload has no
 -- `read_back`, it returns the latest read that takes no argument.
@@ -78,8 +80,10 @@ function leader_load.start(run, may_begin)
     end)
     world:after(math.max(fault.from, fault.to - random:unit() * LAST_MOMENT), function()
       avoided = nil
-      if may_begin() then
-        invoke_at(run, old_leader, true)
+      for _ = 1, run.rules.has_model and not read_of(run) and BLIND_TRIES or 1 do
+        if may_begin() then
+          invoke_at(run, old_leader, true)
+        end
       end
     end)
   end
