@@ -30,7 +30,8 @@ local GROUPS = {
 
 --- The modules of the simulator have more functions. Users' files may rely on these.
 files.public = {
-  ["sim.workloads"] = { once = true, deck = true, one_read = true, service = true },
+  ["sim.workloads"] = { once = true, deck = true, one_read = true, service = true,
+    from_fields = true },
   ["sim.base.schema"] = { any = true, boolean = true, integer = true, number = true, text = true,
     exactly = true, list = true, tuple = true, object = true, map = true, either = true },
 }

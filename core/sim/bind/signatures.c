@@ -436,6 +436,7 @@ static const struct signature hearsay_sorted[] = {
 static const struct signature sim_workloads[] = {
   {"workloads.deck", 2, "workloads.deck", nullptr},
   {"workloads.once", 1, "workloads.once", nullptr},
+  {"workloads.from_fields", 1, "workloads.from_fields", nullptr},
   {"workloads.service", 3, "workloads.service", nullptr},
   {"workloads.one_read", 2, "workloads.one_read", nullptr},
   {}};

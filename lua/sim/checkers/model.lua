@@ -4,6 +4,7 @@
 --- operations of unknown outcome. Any other failure only shows that a node was unavailable.
 
 local copy_of = require "sim.base.copy"
+local excerpt = require "hearsay.excerpt"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local machines = require "sim.checkers.model_machine"
@@ -13,7 +14,7 @@ local search = require "sim.checkers.model_search"
 ---@class sim.ModelResult
 ---@field ["valid?"] sim.Validity
 ---@field summary string? a sentence for the headline
----@field expected string? a sentence with the states that the model could have
+---@field expected string? says which line of the model rejects the outcome, and in which states
 ---@field witness sim.ModelRequest[]? the requests around the failure, in the order of the history
 
 ---@class sim.ModelRequest
@@ -81,7 +82,7 @@ local function outcome_of(op)
     return op.outcome == "fail" and op.error.name or "an unknown outcome"
   elseif type(result) == "table" and result.type == op.f .. "_ok" then
     result = copy_of(result, { type = false })
-    result = not next(result) or result
+    return next(result) and quote(result) or "ok {}"
   end
   return result == true and "ok" or quote(result)
 end
@@ -108,19 +109,43 @@ local function witness_of(dead_end)
   end)
 end
 
+-- Whether each operation had ended before the next began, until `last` ended.
+---@param ops sim.Operation[] in the order in which they began
+---@param last sim.Operation
+---@return boolean
+local function is_sequential(ops, last)
+  local ended = 0
+  for _, op in ipairs(ops) do
+    if op.invoke_index < math.min(ended, last.complete_index) then
+      return false
+    end
+    ended = (op.outcome == "ok" or op.outcome == "fail") and op.complete_index or math.maxinteger
+  end
+  return true
+end
+
+---@param model sim.Model
+---@param ops sim.Operation[]
 ---@param machine sim.ModelMachine
 ---@param dead_end sim.ModelDeadEnd
 ---@return sim.ModelResult
-local function refutation(machine, dead_end)
-  local entry, states = dead_end.open[1], dead_end.states
-  local _, reason = machine:step(states[1], entry.kind)
+local function refutation(model, ops, machine, dead_end)
+  local op, states = dead_end.open[1].op, dead_end.states
+  local place, reason = machine:rejection(states[1], dead_end.open[1].kind)
   local texts = lists.map(states, function(state) return format.cut(state.text, STATE_COLUMNS) end,
     SHOWN_STATES)
-  return { ["valid?"] = false, witness = witness_of(dead_end),
-    summary = ("%s got %s, which fits no order of the requests%s"):format(request_of(entry.op),
-      outcome_of(entry.op), reason and ": " .. tostring(reason) or ""),
-    expected = ("Before this %s request, the model has %s%s."):format(entry.op.f,
-      states[SHOWN_STATES + 1] and "a state such as " or "", format.join(texts, " or ")) }
+  local source = excerpt(place .. ": "):match("|%s*([^\n]+)")
+  local expected = ("%s%s rejects this %s in %s %s%s."):format(place,
+    source and (" (%s)"):format(source) or "", op.f,
+    states[SHOWN_STATES + 1] and "a state such as" or "the state", format.join(texts, " or "),
+    model.key and ", which only requests with the key " .. quote(model.key(op)) .. " change" or "")
+  if is_sequential(ops, op) then
+    expected = expected .. " No requests overlapped, so this is no race between clients: either "
+      .. "the reply or the model is wrong."
+  end
+  return { ["valid?"] = false, witness = witness_of(dead_end), expected = expected,
+    summary = ("%s got %s, which fits no order of the requests%s"):format(request_of(op),
+      outcome_of(op), reason and ": " .. tostring(reason) or "") }
 end
 
 ---@param model sim.Model
@@ -140,11 +165,11 @@ local function check_part(model, ops, budget, is_whole)
   elseif valid == "unknown" then
     local unknown = lists.filter(entries, function(entry) return not entry.is_known end)
     return { ["valid?"] = valid, summary = ("the model's search ran out of budget on %s, %s of "
-      .. "unknown outcome. Use fewer clients or a shorter run%s"):format(
+      .. "unknown outcome. Lower --concurrency or --time-limit%s"):format(
       format.count(#ops, "request"), format.whole(#unknown),
-      model.key and "" or ", or give the model a key") }
+      model.key and "" or ". If each request concerns one item, give the model a key") }
   end
-  return valid and { ["valid?"] = true } or refutation(machine, assert(dead_end))
+  return valid and { ["valid?"] = true } or refutation(model, ops, machine, assert(dead_end))
 end
 
 --- Checks a history. Raises if the model does.

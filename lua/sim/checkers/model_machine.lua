@@ -132,11 +132,25 @@ function Machine:kind_of(op)
   return self.kinds[text]
 end
 
----@param ... any the results of `step`
----@return integer count
----@return any ...
-local function counted(...)
-  return select("#", ...), ...
+-- Returns the verdict of `step` and its reason. Raises if `step` has raised, or has no verdict.
+---@param step function
+---@param kind table
+---@param ok boolean the first result of `pcall`
+---@param ... any its other results
+---@return boolean?
+---@return any reason
+local function verdict_of(step, kind, ok, ...)
+  local fits = ...
+  if not ok and type(fits) == "string" and kind.outcome ~= "ok" then
+    error(("%s. This %s %s, so it has no op.result"):format(fits, kind.f,
+      kind.error and "was refused" or "has an unknown outcome"), 0)
+  elseif not ok then
+    error(fits, 0)
+  elseif select("#", ...) == 0 or fits and fits ~= true then
+    machines.blame(step, ("step returned %s for %s. It must change the state in place, and return "
+      .. "true or false"):format(fits and "a " .. type(fits) or "nothing", kind.f))
+  end
+  return ...
 end
 
 --- Calls `step`. Returns the new state's table if the outcome fits, and otherwise nil and the
@@ -146,14 +160,27 @@ end
 ---@return table?
 ---@return any reason
 function Machine:step(state, kind)
-  local copy = deep_copy(state.value, {})
-  local count, fits, reason = counted(self.model.step(copy, deep_copy(kind, {})))
-  if count == 0 then
-    machines.blame(self.model.step,
-      ("step returned nothing for %s; it must return whether the outcome fits"):format(kind.f))
-  end
+  local step, copy = self.model.step, deep_copy(state.value, {})
+  local fits, reason = verdict_of(step, kind, pcall(step, copy, deep_copy(kind, {})))
   self:spend(STEP + #state.text)
   return fits and copy or nil, reason
+end
+
+--- Calls `step` for an outcome that does not fit. Returns the last line of `step` that ran, as in
+--- "mine.lua:7", and the model's reason.
+---@param state sim.ModelState
+---@param kind table
+---@return string place
+---@return any reason
+function Machine:rejection(state, kind)
+  local step = self.model.step
+  local info = debug.getinfo(step, "S")
+  local thread, last = coroutine.create(self.step), info.linedefined
+  debug.sethook(thread, function(_, line) -- this thread's hook leaves that of the deadline alone
+    last = debug.getinfo(2, "f").func == step and line or last
+  end, "l")
+  local _, _, reason = coroutine.resume(thread, self, state, kind)
+  return ("%s:%d"):format(info.short_src, last), reason
 end
 
 --- Returns the state after an operation, or false if its outcome does not fit.

@@ -38,8 +38,9 @@ end
 -- The words of lin-kv, if a workload without words has reused its checker, and that has failed.
 local function register_words(result)
   local failures = result["worst-failures"]
-  return result["search-budget"] and not result.errors and type(failures) == "table" and failures[1]
-    and workloads.get("lin-kv").words
+  local has_failed = result["search-budget"] and not result.errors and type(failures) == "table"
+    and failures[1]
+  return has_failed and workloads.get("lin-kv").words --[[@as any]]
 end
 
 local GENERAL = {
@@ -85,6 +86,7 @@ local GENERAL = {
 -- The words of a workload with a model. The model speaks if it has decided the verdict.
 local function with_model(own)
   return setmetatable({
+    good = rawget(own, "good") or function() return "the requests fit the model" end,
     unknown = function(result)
       local text = result.model.summary or own.unknown
       return type(text) == "function" and text(result) or text
@@ -100,7 +102,7 @@ local function with_model(own)
       if found["valid?"] ~= false then
         return own.explain(result, page)
       end
-      page:row("Expected", found.expected, nil, found, found.witness)
+      page:row("Model", found.expected, nil, found, found.witness)
     end,
   }, { __index = own })
 end

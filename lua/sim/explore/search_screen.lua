@@ -98,7 +98,9 @@ local function open_questions(totals, verdict)
   for _, unknown in ipairs(totals.tried.unknown) do
     local title = unknown.kind == "too slow" and "To see why seed %d took too long"
       or "To repeat seed %d"
-    local step = unknown.command and next_step.recorded(title:format(unknown.seed), unknown.command)
+    local is_shown = lists.find(totals.doubts, function(one) return one.seed == unknown.seed end)
+    local step = unknown.command and not is_shown
+      and next_step.recorded(title:format(unknown.seed), unknown.command) or nil
     table.insert(items, items_of.new("condition", "", unknown["invalid-in-test"]
       and "The next command says INVALID, as Maelstrom would, but that run does not prove a bug in "
         .. "the nodes." or "", step))
@@ -133,7 +135,7 @@ local function without_failure(totals, verdict, opts)
   if totals.interrupted then
     headline = "interrupted"
   elseif totals["checker-error"] then
-    table.insert(items, items_of.new("remedy", "", "Fix the checker, and search again."))
+    table.insert(items, items_of.new("remedy", "", "Fix the workload, and search again."))
   elseif unjudged then
     headline = "no run could be judged: " .. unjudged
   else
@@ -177,11 +179,13 @@ local function one_node_hint(found, workload)
     .. "program is meant for one node, add --challenge %s."):format(task.name)) or nil
 end
 
--- A generated workload may send what no client would, until the user has edited it.
+-- A generated workload may send what no client would, until the user has edited it. A model shows
+-- that the user has.
 ---@param workload string?
 ---@return sim.AccountItem?
 local function random_requests_hint(workload)
-  if not (workload and workloads.get(workload).is_generated) then
+  local rules = workload and workloads.get(workload)
+  if not (rules and rules.is_generated) or rules.has_model then
     return nil
   end
   return items_of.new("condition", "Note", ("%s sends random requests. If no client would send "

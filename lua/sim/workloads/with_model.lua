@@ -20,14 +20,39 @@ local function inspect(model)
       error(("model.%s must be a function"):format(name), 0)
     end
   end
+  for _, name in ipairs(sorted.keys(model)) do
+    if IS_REQUIRED[name] == nil then
+      error(("Hearsay does not read model.%s; a model has only init, step and key"):format(name), 0)
+    end
+  end
 end
 
---- Changes a workload that has a model, and sets `has_model`. Raises if the model lacks a function.
+---@param t any
+---@return boolean
+local function has_model_functions(t)
+  return type(t) == "table" and type(rawget(t, "init")) == "function"
+    and type(rawget(t, "step")) == "function"
+end
+
+-- Raises if a workload has a model under another name, since every run would pass unchecked.
+---@param workload table
+local function refuse_misplaced(workload)
+  for name, field in pairs(workload) do
+    if has_model_functions(name == "step" and workload or field) then
+      error(("Hearsay does not read %s; write model = { init = .., step = .. }"):format(name), 0)
+    end
+  end
+end
+
+--- Changes a workload that has a model, and sets `has_model`. Raises if the model is malformed.
 --- Beside a `check`, a field `model` that looks nothing like a model is the user's own.
 ---@param workload table
 return function(workload)
   local model, check, has_too_little = workload.model, workload.check, workload.has_too_little
-  if model == nil or check and not (type(model) == "table" and (model.init or model.step)) then
+  if model == nil and not check then
+    refuse_misplaced(workload)
+    return
+  elseif model == nil or check and not (type(model) == "table" and (model.init or model.step)) then
     return
   end
   inspect(model)

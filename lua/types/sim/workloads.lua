@@ -58,7 +58,7 @@
 ---A sequential model of a service. `hearsay help testing` has an example.
 ---@class sim.workloads.model
 ---@field init fun():table returns the first state, a table of plain data
----@field step fun(state:table,op:sim.workloads.op):boolean changes the state as one server would, and returns whether the outcome of `op` fits. A second result says why not. An `op` of unknown outcome has neither `result` nor `error`. Of the failures, `step` gets only errors 20 to 22 and those from 1000 on. It is called in many orders, so it must keep nothing outside `state`
+---@field step fun(state:table,op:sim.workloads.op):boolean changes the state as one server would, and returns true if the outcome of `op` fits, or else false and a reason. An `op` of unknown outcome has neither `result` nor `error`. Of the failures, `step` gets only errors 20 to 22 and those from 1000 on. It is called in many orders, so it must keep nothing outside `state`
 ---@field key? fun(op:sim.workloads.op):any operations with different keys are checked apart, each key with a state of its own
 
 ---An operation of the history.
@@ -139,6 +139,20 @@ function workloads.deck(items, random) end
 ---@param f string its name
 ---@return function
 function workloads.once(f) end
+
+---Returns a workload that sends random requests, and has no checker. Any reply but an error counts
+---as a success, and its body is the result. `hearsay new workload` writes this call for a script.
+---
+---A field is a type as in `node.on`, a list of values to choose from, or a function from the random
+---stream to a value. A type gives a few small values, so that requests meet at the same keys.
+---`string` and `any` also get new values, and `array` and `object` are empty.
+---A field with a type also takes values from earlier replies, mostly those under its own name or a
+---related one, so that an `ack` finds its job. With `--contention`, most seeds give one field a
+---single value. Each operation has `may_block`; clear that to demand an answer to each kind of
+---request after the faults.
+---@param requests table the fields of each type of request, as in `{ put = { key = "string", value = { 1, 2 } } }`
+---@return sim.workloads.workload
+function workloads.from_fields(requests) end
 
 ---Declares a service that the nodes can call, for the `services` of a workload or a spec. See
 ---`hearsay help outside`.

@@ -62,9 +62,10 @@ describe("a workload's model", function()
   it("fails a race in `test`, and again in `check`", function()
     local ran = sim("test" .. with() .. BUSY)
     assert.equal(1, ran.status)
-    assert.matches("create {.*got ok, which fits no order.*quota was used up",
+    assert.matches("create {.*got ok {}, which fits no order.*quota was used up",
       (ran.out:gsub("%s+", " ")))
-    assert.matches("the model has {used=2}.* s  n%d gets create", ran.out)
+    assert.matches("w.lua:10 %(return state.used <= 2.* state {used=2}.* s n%d gets create",
+      (ran.out:gsub("%s+", " ")))
     assert.matches("INVALID.*has the same results", sim("check").out)
   end)
 
@@ -131,11 +132,78 @@ for line in sys.stdin:
     assert.matches("in seed 2, the model's search ran out of budget", found[KEY].headline)
   end)
 
+  it("passes a script whose `update` gives up under contention", function()
+    sh:write("hasty.lua", [[local store = require("hearsay.kv").lin:with { deadline = 0.01 }
+      require("hearsay").on("hit", function()
+        local n, err = store:update("hits", function(n) return n + 1 end, 0)
+        return n and { type = "hit_ok" }, err
+      end)]])
+    sh:write("hits.lua", [[local workload = require("sim.workloads").from_fields { hit = {} }
+      workload.model = { init = function() return {} end,
+        step = function(_, op) return not op.error end }
+      return workload]])
+    local found = results("test hasty.lua -w hits.lua " .. BUSY)
+    assert.is_true(found.stats["fail-count"] > 0)
+    assert.same({ "VALID", "the requests fit the model" }, { found[KEY].mark, found[KEY].headline })
+  end)
+
+  it("is refused if it is misspelt, instead of being ignored", function()
+    for code, why in pairs({
+      ["workload.model.keys, workload.model.key = workload.model.key"] = "not read model.keys",
+      ["workload.spec, workload.model = workload.model"] = "not read spec; write model =",
+      ["workload.init, workload.step, workload.model = print, print"] = "not read step",
+    }) do
+      local ran = sim("test" .. with(code))
+      assert.matches(why, (ran.err:gsub("%s+", " ")))
+      assert.not_equal(0, ran.status)
+    end
+  end)
+
   it("has its mistakes shown with their lines", function()
     assert.matches("model.step must be a function",
       sim("test" .. with("workload.model.step = nil")).err)
     assert.matches("checker failed: w.lua:12: attempt to index", results("test" .. with(
       "function workload.model.step(state) return state.a.b end") .. BUSY)[KEY].headline)
+  end)
+end)
+
+describe("a search with a model #full", function()
+  it("uses no more clients than the model can check, and says so", function()
+    local ran = sim("explore --seeds 60 bug=false" .. with([[local draw = workload.generator
+      function workload.generator(opts, random)
+        assert(opts.concurrency <= 12, "too many clients")
+        return draw(opts, random)
+      end]]))
+    assert.matches("many clients at once.*model cannot check.* VALID", (ran.out:gsub("%s+", " ")))
+  end)
+
+  it("finds the stale read of a Raft leader among its first seeds", function()
+    sh:write("stale.lua", [[local node = require "hearsay"
+      local data = require("hearsay.dict").new()
+      local group = require("hearsay.raft").start { state = data,
+        apply = function(change) data:set(change[1], change[2]) end }
+      node.on("set", function(msg)
+        local ok, err = group:change { msg.body.key, msg.body.value }
+        return ok and { type = "set_ok" }, err
+      end)
+      node.on("get", function(msg)
+        if not group:is_leader() then
+          local ok, err = group:read()
+          if not ok then return nil, err end
+        end
+        return { type = "get_ok", value = data:get(msg.body.key) }
+      end)]])
+    sh:write("registers.lua", [[local workload = require("sim.workloads").from_fields {
+        get = { key = "string" }, set = { key = "string", value = "integer" } }
+      workload.model = { key = function(op) return op.value.key end,
+        init = function() return {} end,
+        step = function(state, op)
+          if op.f == "set" then state.value = op.value.value end
+          return op.f == "set" or not op.result or op.result.value == state.value
+        end }
+      return workload]])
+    local found = results("explore stale.lua -w registers.lua --seeds 45").failures[1]
+    assert.equal("stale leader", found.style)
   end)
 end)
 

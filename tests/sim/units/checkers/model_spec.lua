@@ -117,14 +117,39 @@ describe("the check of a model", function()
     local found = checker.check(COUNTER, in_turn({ "set", 0 }, { "set", 1 }, { "set", 2 },
       { "set", 1 }, { "get", nil, 1 }, { "add", 1 }, { "get", nil, 3 }, { "set", 0 }).ops)
     assert.equal("get got 3, which fits no order of the requests: it is 2", found.summary)
-    assert.equal("Before this get request, the model has {n=2}.", found.expected)
+    assert.matches("model_spec.lua:13 %(return not op.result .*%) rejects this get in the state "
+      .. "{n=2}. No requests overlapped", found.expected)
     assert.equal(4, #found.witness)
     assert.equal("n1 gets set 2: ok at 0.003 s", found.witness[1].text)
   end)
 
+  it("names the key of a failure, and suspects the model only if no requests overlap", function()
+    local model = with_step(function(_, op) return op.f ~= "get" end, function() return "b" end)
+    for outcome, is_sequential in pairs({ ok = true, info = false }) do
+      local h = histories.new()
+      h[outcome](h, h:invoke(0, "n1", "set"), 1)
+      h:ok(h:invoke(2, "n1", "get"), 3, 1)
+      h:invoke(4, "n1", "later")
+      h:invoke(4, "n1", "later")
+      local expected = checker.check(model, h.ops).expected
+      assert.matches('only requests with the key "b" change', expected)
+      assert.equal(is_sequential, expected:find("No requests overlapped") ~= nil)
+    end
+  end)
+
+  it("says that an operation had no result if `step` raises on it", function()
+    local h = histories.new()
+    h:info(h:invoke(0, "n1", "get"), 1)
+    h:ok(h:invoke(2, "n1", "get"), 3, { n = 1 })
+    assert.error_matches(function()
+      checker.check(with_step(function(_, op) return op.result.n == 0 end), h.ops)
+    end, "field 'result'%). This get has an unknown outcome")
+  end)
+
   it("gives the model refusals and unknown outcomes, but no sign of unavailability", function()
     local h, seen = histories.new(), {}
-    for _, name in ipairs({ "temporarily_unavailable", "timeout", "key_already_exists" }) do
+    for _, name in ipairs({ "temporarily_unavailable", "txn_conflict", "timeout",
+      "key_already_exists" }) do
       h:fail(h:invoke(0, "n1", name), 1, name)
     end
     h:fail(h:invoke(0, "n1", "own"), 1, "sold_out").error.code = 1001
@@ -186,6 +211,8 @@ describe("the check of a model", function()
   it("names a mistake of the model, instead of blaming the nodes", function()
     for why, model in pairs({
       ["step returned nothing for get"] = with_step(function() end),
+      ["step returned a table for get"] = with_step(function(state) return state end),
+      ["step returned a string for get"] = with_step(function() return "it is taken" end),
       ["key returned nil for get"] = with_step(COUNTER.step, function() end),
       ["init must return a table"] = { init = function() return 0 end },
       ["state contains itself"] = with_step(function(state) state.next = state return true end),
