@@ -29,6 +29,10 @@ end
 
 local codes = { by_code = by_code, by_name = by_name, add = add, mark = mark }
 
+-- The text of the precondition_failed with which hearsay.kv gives up a change has these words.
+-- That error says nothing about the state, so the simulator keeps it from a workload's model.
+codes.CONTENDED = "was changed by others until the deadline"
+
 -- Makes an error from a known name or any code. Unknown codes are indefinite.
 function codes.make(name_or_code, text)
   local kind = by_name[name_or_code] or by_code[name_or_code] or { code = name_or_code,

@@ -28,6 +28,7 @@
 -- @module hearsay.kv
 
 local brief = require "hearsay.brief"
+local codes = require "hearsay.codes"
 local copies = require "hearsay.internal.copies"
 local errors = require "hearsay.errors"
 local expect = require "hearsay.internal.expect"
@@ -235,9 +236,8 @@ function Store:change(key, fn, default, is_repeatable)
   if value ~= nil then
     return value
   elseif has_lost_race and not refused then
-    -- A client would take the cas's own error for a statement about its request.
-    err = errors.new("txn_conflict", ("%s: others kept changing key %s until the deadline")
-      :format(self.service, json.encode(key)))
+    err = errors.new("precondition_failed",
+      ("%s: key %s %s"):format(self.service, json.encode(key), codes.CONTENDED))
   end
   return nil, in_doubt or refused and errors.new("timeout", ("%s: nothing was read of key %s "
     .. "after its last cas: %s"):format(self.service, json.encode(key), tostring(refused))) or err
@@ -263,7 +263,7 @@ end
 --   that is an error
 -- @return[1] the new value, or the old one if `fn` returned nil
 -- @treturn[2] nil
--- @treturn[2] err after the deadline the last error; txn_conflict if another node was faster
+-- @treturn[2] err after the deadline the last error, such as precondition_failed
 function Store:update(key, fn, default)
   check_change(key, fn, "update")
   return self:change(key, fn, default, false)

@@ -3,6 +3,7 @@
 --- The model gets the successes, the refusals that say something about the state, and the
 --- operations of unknown outcome. Any other failure only shows that a node was unavailable.
 
+local codes = require "hearsay.codes"
 local copy_of = require "sim.base.copy"
 local excerpt = require "hearsay.excerpt"
 local format = require "sim.base.format"
@@ -38,7 +39,8 @@ local COLUMNS, STATE_COLUMNS = 70, 200 -- of a value in a request or a reply, an
 ---@return boolean
 local function is_informative(op)
   local err = op.error or {}
-  return op.outcome ~= "fail" or REFUSALS[err.name] or (err.code or 0) >= FIRST_OWN_CODE
+  local is_refusal = REFUSALS[err.name] and not tostring(err.text):find(codes.CONTENDED, 1, true)
+  return op.outcome ~= "fail" or is_refusal or (err.code or 0) >= FIRST_OWN_CODE
 end
 
 -- Splits the operations that the model gets by their keys.

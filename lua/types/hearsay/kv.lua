@@ -89,7 +89,7 @@ function a_store:read_newest(key, default) end
 ---@param fn function called in each try with a copy of the value, which it may change. Returns the new value; or nil to change nothing; or nil and an error, which is treated like a failed request. It may wait
 ---@param default? any passed to `fn` if the key does not exist, which is then created; without it, that is an error
 ---@return any|nil # the new value, or the old one if `fn` returned nil
----@return hearsay.errors.err|nil # after the deadline the last error; txn_conflict if another node was faster
+---@return hearsay.errors.err|nil # after the deadline the last error, such as precondition_failed
 function a_store:update(key, fn, default) end
 
 ---Makes a change exactly once: like update, but after a time-out it reads the key again and

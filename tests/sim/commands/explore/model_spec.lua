@@ -147,6 +147,17 @@ for line in sys.stdin:
     assert.same({ "VALID", "the requests fit the model" }, { found[KEY].mark, found[KEY].headline })
   end)
 
+  it("judges an error that the function of `update` has returned", function()
+    sh:write("picky.lua", [[local store = require("hearsay.kv").lin:with { deadline = 0.01 }
+      local refusal = require("hearsay.errors").new("precondition_failed")
+      require("hearsay").on("create", function()
+        return store:update("used", function() return nil, refusal end, 0)
+      end)]])
+    with()
+    assert.matches("got precondition_failed, which fits no order", results("test picky.lua "
+      .. [=[-w w.lua --no-report --load '[[0,0,"create",{"user":"a"}]]']=])[KEY].headline)
+  end)
+
   it("is refused if it is misspelt, instead of being ignored", function()
     for code, why in pairs({
       ["workload.model.keys, workload.model.key = workload.model.key"] = "not read model.keys",

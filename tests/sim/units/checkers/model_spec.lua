@@ -148,8 +148,7 @@ describe("the check of a model", function()
 
   it("gives the model refusals and unknown outcomes, but no sign of unavailability", function()
     local h, seen = histories.new(), {}
-    for _, name in ipairs({ "temporarily_unavailable", "txn_conflict", "timeout",
-      "key_already_exists" }) do
+    for _, name in ipairs({ "temporarily_unavailable", "timeout", "key_already_exists" }) do
       h:fail(h:invoke(0, "n1", name), 1, name)
     end
     h:fail(h:invoke(0, "n1", "own"), 1, "sold_out").error.code = 1001
