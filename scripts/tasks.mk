@@ -298,7 +298,7 @@ test-nats: export LIVE_LIBRARIES = $(addprefix $(BUILD)/core/main/,live.o progra
 NATS_SUITES = $(or $(SUITE),trixie sid)
 test-nats: ## run the specs of ./live with the servers and libnats of newer Debian releases (SUITE="trixie sid")
 	@scripts/deps build test live
-	@$(MAKE) -s all
+	@$(MAKE) -s all executables
 	@scripts/test-nats --packages $(NATS_SUITES)
 	@scripts/isolated scripts/test-nats $(BUILD) $(NATS_SUITES)
 
