@@ -258,7 +258,7 @@ end
 -- @param key
 -- @tparam function fn called in each try with a copy of the value, which it may change. Returns the
 --   new value; or nil to change nothing; or nil and an error, which is treated like a failed
---   request. It may wait
+--   request. So `precondition_failed` is tried again; refuse with an error of your own. It may wait
 -- @param[opt] default passed to `fn` if the key does not exist, which is then created; without it,
 --   that is an error
 -- @return[1] the new value, or the old one if `fn` returned nil

@@ -142,8 +142,8 @@
 -- @tfield fun():table init returns the first state, a table of plain data
 -- @tfield fun(state:table,op:op):boolean step changes the state as one server would, and returns
 --   true if the outcome of `op` fits, or else false and a reason. An `op` of unknown outcome has
---   neither `result` nor `error`. Of the failures, `step` gets only errors 20 to 22 and those from
---   1000 on. It is called in many orders, so it must keep nothing outside `state`
+--   neither `result` nor `error`. Of the failures, `step` gets only errors 20 to 22 and definite
+--   ones from 1000 on. It is called in many orders, so it must keep nothing outside `state`
 -- @tfield[opt] fun(op:op):any key operations with different keys are checked apart, each key with a
 --   state of its own
 

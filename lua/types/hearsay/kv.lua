@@ -86,7 +86,7 @@ function a_store:read_newest(key, default) end
 ---It does not repeat a cas that timed out. That error is not definite, and calling `update` again
 ---may make the change twice; see `ensure`.
 ---@param key any
----@param fn function called in each try with a copy of the value, which it may change. Returns the new value; or nil to change nothing; or nil and an error, which is treated like a failed request. It may wait
+---@param fn function called in each try with a copy of the value, which it may change. Returns the new value; or nil to change nothing; or nil and an error, which is treated like a failed request. So `precondition_failed` is tried again; refuse with an error of your own. It may wait
 ---@param default? any passed to `fn` if the key does not exist, which is then created; without it, that is an error
 ---@return any|nil # the new value, or the old one if `fn` returned nil
 ---@return hearsay.errors.err|nil # after the deadline the last error, such as precondition_failed

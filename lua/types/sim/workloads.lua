@@ -58,7 +58,7 @@
 ---A sequential model of a service. `hearsay help testing` has an example.
 ---@class sim.workloads.model
 ---@field init fun():table returns the first state, a table of plain data
----@field step fun(state:table,op:sim.workloads.op):boolean changes the state as one server would, and returns true if the outcome of `op` fits, or else false and a reason. An `op` of unknown outcome has neither `result` nor `error`. Of the failures, `step` gets only errors 20 to 22 and those from 1000 on. It is called in many orders, so it must keep nothing outside `state`
+---@field step fun(state:table,op:sim.workloads.op):boolean changes the state as one server would, and returns true if the outcome of `op` fits, or else false and a reason. An `op` of unknown outcome has neither `result` nor `error`. Of the failures, `step` gets only errors 20 to 22 and definite ones from 1000 on. It is called in many orders, so it must keep nothing outside `state`
 ---@field key? fun(op:sim.workloads.op):any operations with different keys are checked apart, each key with a state of its own
 
 ---An operation of the history.
