@@ -17,10 +17,12 @@
 
 #include "sim/member.h"
 #include "sim/observers/growth.h"
+#include "sim/turn/ending.h"
 
-/* Takes a line that a member is about to send. Returns whether it is part of a storm, and then
- * `sign` has the evidence and the usual cause. */
-bool storms_see(struct growth *growth, struct member *m, const struct endpoint *to,
-                struct slice line, struct error *sign);
+/* Takes a line that a member is about to send. Returns ENDING_STORM if it is part of a storm, and
+ * ENDING_HEAVY_TRAFFIC if it would take too long to find that out. Then `sign` has the evidence and
+ * the usual cause. Otherwise it returns ENDING_NONE. */
+enum ending storms_see(struct growth *growth, struct member *m, const struct endpoint *to,
+                       struct slice line, struct error *sign);
 
 #endif

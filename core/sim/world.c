@@ -244,8 +244,11 @@ static int send(struct member *m, struct endpoint *from, struct endpoint *to, st
   if (to->kind != ENDPOINT_CLIENT)
     samples_see(&w->samples, line);
   struct error sign;
-  if (storms_see(&w->growth, m, to, line, &sign))
+  const enum ending ending = storms_see(&w->growth, m, to, line, &sign);
+  if (ending == ENDING_STORM)
     world_storm(w, sign.text, line);
+  else if (ending != ENDING_NONE)
+    world_fail(w, ending, "%s", sign.text);
   return network_send(&w->network, from, to, line);
 }
 

@@ -469,6 +469,8 @@ static const char *name_of_ending(enum ending code)
     return "not started";
   case ENDING_BLOCKED_CALL:
     return "blocked call";
+  case ENDING_HEAVY_TRAFFIC:
+    return "heavy traffic";
   case ENDING_BUSY_THREAD:
     return "busy thread";
   case ENDING_ENGINE:
@@ -487,9 +489,9 @@ static const char *name_of_ending(enum ending code)
  * @treturn table `{code, reason, example}`, or an empty table while the run goes on. For an
  *   interrupt, `code` is "interrupted". For a bug in the program, it is "exited", "endless loop",
  *   "long line", "broken fact", "storm" or "standstill". For a limit of the simulator or the
- *   machine, it is "not started", "blocked call", "busy thread", "engine" or "no memory". `reason`
- *   explains the end, as in "exited with status 3". `example` is one message of a storm.
- *   `is_clean` is true after an exit with status 0 */
+ *   machine, it is "not started", "blocked call", "busy thread", "heavy traffic", "engine" or
+ *   "no memory". `reason` explains the end, as in "exited with status 3". `example` is one message
+ *   of a storm. `is_clean` is true after an exit with status 0 */
 static int ending(lua_State *L)
 {
   const struct world *w = world_check(L)->world;

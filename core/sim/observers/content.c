@@ -16,7 +16,7 @@ struct fields {
 struct field {
   struct slice key; /* with its quotes and its colon */
   struct slice value;
-  bool is_type, is_id;
+  bool is_type, is_reply_id, is_id;
 };
 
 /* Begins to read a line. Returns whether it has a body. The caller must free `scratch`. */
@@ -50,7 +50,8 @@ static bool next_field(struct fields *f, struct field *out)
     return false;
   out->key = (struct slice){r->key, (size_t)(r->at - r->key)};
   out->is_type = slice_equal(name, SLICE("type"));
-  out->is_id = slice_equal(name, SLICE("msg_id")) || slice_equal(name, SLICE("in_reply_to"));
+  out->is_reply_id = slice_equal(name, SLICE("in_reply_to"));
+  out->is_id = out->is_reply_id || slice_equal(name, SLICE("msg_id"));
   (void)json_next_byte(r);
   const char *start = r->at;
   f->has_more = json_skip(r) == 0;
@@ -69,6 +70,17 @@ uint64_t content_hash(struct slice line)
                         hash_bytes(field.key.data, field.key.length, 0));
   bytes_free(&f.scratch);
   return sum;
+}
+
+bool content_is_reply(struct slice line)
+{
+  struct fields f;
+  bool is_reply = false;
+  (void)open_body(&f, line);
+  for (struct field field; !is_reply && next_field(&f, &field);)
+    is_reply = field.is_reply_id && !slice_equal(field.value, SLICE("null"));
+  bytes_free(&f.scratch);
+  return is_reply;
 }
 
 void content_type(struct slice line, struct error *out)

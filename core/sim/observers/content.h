@@ -28,6 +28,9 @@ static inline uint64_t content_on_link(uint64_t hash, uint64_t link)
   return hash ^ hash_u64(link);
 }
 
+/* Returns whether the body has an in_reply_to that is not null. O(length). */
+bool content_is_reply(struct slice line);
+
 /* Writes the type of the body as JSON, such as "gossip" with its quotes, or null without a type. */
 void content_type(struct slice line, struct error *out);
 

@@ -23,9 +23,10 @@ enum ending {
   /* The run hit a limit of the simulator or of the machine, so it cannot be judged. */
   ENDING_NOT_STARTED = 'N',
   ENDING_BLOCKED_CALL = 'B',
-  ENDING_BUSY_THREAD = 'T', /* a thread spins; in real time, another thread might release it */
-  ENDING_ENGINE = 'E',      /* the engine has exited, or has reached a limit */
-  ENDING_NO_MEMORY = 'M'    /* the simulator ran out of memory */
+  ENDING_BUSY_THREAD = 'T',   /* a thread spins; in real time, another thread might release it */
+  ENDING_HEAVY_TRAFFIC = 'H', /* see observers/circling.h */
+  ENDING_ENGINE = 'E',        /* the engine has exited, or has reached a limit */
+  ENDING_NO_MEMORY = 'M'      /* the simulator ran out of memory */
 };
 
 #endif

@@ -84,6 +84,7 @@ end
 local KINDS = {
   { name = "blocked call", code = "blocked call" },
   { name = "busy thread", code = "busy thread" },
+  { name = "heavy traffic", code = "heavy traffic" },
   { name = "refused call", find = find_refusal },
   { name = "unreachable", find = find_unreachable },
   { name = "shared file", find = shared_files.find },

@@ -315,7 +315,7 @@ function a_world:samples() end
 ---Returns who ended the run and why. Call it after world:run has failed.
 ---@return string? # the id of the node that caused the end, if a node did
 ---@return boolean # whether it was an interrupt (^C)
----@return table # `{code, reason, example}`, or an empty table while the run goes on. For an interrupt, `code` is "interrupted". For a bug in the program, it is "exited", "endless loop", "long line", "broken fact", "storm" or "standstill". For a limit of the simulator or the machine, it is "not started", "blocked call", "busy thread", "engine" or "no memory". `reason` explains the end, as in "exited with status 3". `example` is one message of a storm. `is_clean` is true after an exit with status 0
+---@return table # `{code, reason, example}`, or an empty table while the run goes on. For an interrupt, `code` is "interrupted". For a bug in the program, it is "exited", "endless loop", "long line", "broken fact", "storm" or "standstill". For a limit of the simulator or the machine, it is "not started", "blocked call", "busy thread", "heavy traffic", "engine" or "no memory". `reason` explains the end, as in "exited with status 3". `example` is one message of a storm. `is_clean` is true after an exit with status 0
 function a_world:ending() end
 
 ---Clears an interrupt that has ended the run, so that world:run can continue.

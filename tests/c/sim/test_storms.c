@@ -14,6 +14,13 @@ TEST(copies_differ_only_in_their_ids_and_in_the_order_of_their_fields)
   assert_true(content_on_link(hash, 1) != content_on_link(hash, 2));
 }
 
+TEST(a_reply_has_an_in_reply_to_that_is_not_null)
+{
+  assert_true(content_is_reply(SLICE("{\"body\":{\"a\":1,\"in_reply_to\":7}}")));
+  assert_false(content_is_reply(SLICE("{\"body\":{\"in_reply_to\": null,\"msg_id\":7}}")));
+  assert_false(content_is_reply(SLICE("{\"body\":{\"a\":{\"in_reply_to\":7}}}")));
+}
+
 /* Writes a message that has a number and `bytes` of padding. */
 static struct slice message(struct bytes *line, int64_t number, int bytes)
 {
@@ -27,33 +34,34 @@ struct chains {
   int64_t first, each_second; /* how many chains there are at first, and how many more begin */
   int64_t hop_us;
   int bytes;
-  bool has_own_links; /* otherwise all chains share one link */
-  bool counts_hops;   /* then no message repeats */
+  int64_t on_link;  /* how many chains share a link; 0 for all */
+  bool counts_hops; /* then no message repeats */
 };
 
-/* Returns whether chains that never end are taken for a storm, up to a weight of 400,000. */
-static bool circle(struct chains of)
+/* Returns what chains that never end are taken for, up to a weight of 400,000. */
+static enum circling_sign circle(struct chains of)
 {
   struct circling c = {};
   struct bytes line = {};
-  bool is_storm = false;
+  enum circling_sign sign = CIRCLING_HARMLESS;
+  const int64_t on_link = of.on_link > 0 ? of.on_link : INT64_MAX;
   int64_t count = 0, sent = 0;
   uint64_t weight = 0;
-  for (int64_t now_us = 0; weight < 400000 && !is_storm; now_us += of.hop_us) {
+  for (int64_t now_us = 0; weight < 400000 && sign == CIRCLING_HARMLESS; now_us += of.hop_us) {
     for (; count < of.first + of.each_second * now_us / SECOND_US; count++)
-      circling_add(&c, of.has_own_links ? (uint64_t)count : 0);
-    for (int64_t i = 0; i < count; i++) {
-      const uint64_t link = of.has_own_links ? (uint64_t)i : 0;
+      circling_add(&c, (uint64_t)(count / on_link));
+    for (int64_t i = 0; i < count && sign == CIRCLING_HARMLESS; i++) {
+      const uint64_t link = (uint64_t)(i / on_link);
       const struct slice next = message(&line, of.counts_hops ? sent++ : 0, of.bytes);
       circling_remove(&c, link);
-      is_storm |= circling_see(&c, link, next, now_us);
+      sign = circling_see(&c, link, next, now_us);
       circling_add(&c, link);
       weight += content_weight(next);
     }
   }
   circling_free(&c);
   bytes_free(&line);
-  return is_storm;
+  return sign;
 }
 
 TEST(ever_more_chains_that_repeat_themselves_on_a_link_are_a_storm)
@@ -62,25 +70,25 @@ TEST(ever_more_chains_that_repeat_themselves_on_a_link_are_a_storm)
   struct chains constant = leak, spread = leak, counting = leak;
   constant.first = 50;
   constant.each_second = 0;
-  spread.has_own_links = true;
+  spread.on_link = 4;
   counting.counts_hops = true;
-  assert_true(circle(leak));
-  assert_false(circle(constant));
-  assert_false(circle(spread));
-  assert_false(circle(counting));
+  assert_int_equal(circle(leak), CIRCLING_STORM);
+  assert_int_equal(circle(constant), CIRCLING_HARMLESS);
+  assert_int_equal(circle(spread), CIRCLING_HARMLESS);
+  assert_int_equal(circle(counting), CIRCLING_HARMLESS);
 }
 
-TEST(several_large_messages_that_circle_without_latency_are_a_storm)
+TEST(several_large_messages_that_circle_without_latency_are_only_too_heavy)
 {
-  const struct chains heavy = {.first = 2, .hop_us = 200, .bytes = 10000, .has_own_links = true};
+  const struct chains heavy = {.first = 5, .hop_us = 200, .bytes = 10000, .on_link = 5};
   struct chains token = heavy, slow = heavy, counting = heavy;
   token.first = 1;
   slow.hop_us = 100000;
   counting.counts_hops = true;
-  assert_true(circle(heavy));
-  assert_false(circle(token));
-  assert_false(circle(slow));
-  assert_false(circle(counting));
+  assert_int_equal(circle(heavy), CIRCLING_TOO_HEAVY);
+  assert_int_equal(circle(token), CIRCLING_HARMLESS);
+  assert_int_equal(circle(slow), CIRCLING_HARMLESS);
+  assert_int_equal(circle(counting), CIRCLING_HARMLESS);
 }
 
 /* Returns whether a loop is taken for a storm that sends `count` messages after each pause, and

@@ -2,7 +2,8 @@
 -- parameter `way` chooses. `bytes` is the size of the data in its large messages.
 local node = require "hearsay"
 local settings = node.parameters({ bytes = 0, way = { "heartbeats", "lazy heartbeats", "ping-pong",
-  "window", "token", "timer", "bursts", "transfer", "stream", "walk" } }, ...)
+  "window", "lazy windows", "swaps", "token", "timer", "bursts", "transfer", "stream", "walk" },
+}, ...)
 local data = ("x"):rep(settings.bytes)
 
 local function successor()
@@ -19,6 +20,13 @@ local function beat_all()
   end
 end
 
+local function open_window()
+  for _ = 1, 50 do
+    node.send(successor(), { type = "beat" })
+  end
+end
+
+node.on("swap", function() return { type = "swap_ok", data = data } end)
 node.on("beat", function(msg) node.send(msg.src, { type = "beat", data = data }) end)
 node.on("token", function() node.send(successor(), { type = "token", data = data }) end)
 node.on("chunk", function() return { type = "chunk_ok" } end)
@@ -32,9 +40,10 @@ end)
 
 local AT_START = {
   heartbeats = beat_all,
-  window = function()
-    for _ = 1, 50 do
-      node.send(successor(), { type = "beat" })
+  window = open_window,
+  swaps = function()
+    while true do
+      node.rpc(successor(), { type = "swap", data = data })
     end
   end,
   token = function()
@@ -55,6 +64,7 @@ local requests = 0
 
 local AT_REQUEST = {
   ["lazy heartbeats"] = function() return requests == 1 and beat_all() end,
+  ["lazy windows"] = function() return requests == 1 and open_window() end,
   ["ping-pong"] = function() node.send(successor(), { type = "ping", round = 0 }) end,
   walk = function() node.send(successor(), { type = "walk", left = 5000 }) end,
   bursts = function()
