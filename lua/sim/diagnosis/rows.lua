@@ -40,7 +40,7 @@ local records = require "sim.record"
 ---@field why_lost fun(lost: table, is_late: boolean?): string a function that explains why a value
 ---   was lost
 ---@field rows sim.Row[]
----@field is_late boolean? true if the missing values would arrive in a run that waits longer
+---@field is_late boolean? true if the missing values may arrive in a run that waits longer
 ---@field usual sim.Severity the severity of a row that is added without a severity
 local Page = {}
 Page.__index = Page

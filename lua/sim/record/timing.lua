@@ -20,6 +20,8 @@ local timeline = require "sim.record.timeline"
 ---@field unreached integer? the duration in seconds of a pending timer that was too long for a
 ---   repeat to wait for
 ---@field gap sim.WaitGap? why we cannot rule out that a longer wait would help
+---@field defect string? the `location` of the defect for which the run did not wait. The checker's
+---   failure then only shows that values were missing, and not that they are lost
 
 --- What the nodes did during a wait.
 ---@class (exact) sim.Busy
@@ -61,7 +63,7 @@ local any, number, text = schema.any, schema.number, schema.text
 local CURED = schema.list(schema.object({ code = text }, { location = text }, any))
 
 timing.wait_schema = schema.object({}, { options = schema.map(number), unreached = schema.integer,
-  gap = text, crash = text, seconds = schema.integer, skipped = schema.integer,
+  gap = text, defect = text, crash = text, seconds = schema.integer, skipped = schema.integer,
   busy = schema.object({ node = text, turns = schema.integer, messages = schema.integer }),
   delay = schema.object({ seconds = number, cured = CURED }, { missed_seconds = schema.integer,
     timer = schema.object({ seconds = number, place = text }) }, any) }, any)

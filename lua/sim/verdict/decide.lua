@@ -10,7 +10,7 @@ local lists = require "sim.base.lists"
 ---@field checker_valid sim.Validity the validity without the findings that the checker overlooks,
 ---   which the results have under `valid?`
 ---@field is_overlooked boolean true if the run fails only because of such findings
----@field cause sim.Finding? the first finding that gives the run its mark; nil if the mark is VALID
+---@field cause sim.Finding? the finding that is to blame for the mark; nil if the mark is VALID
 ---@field findings sim.Finding[] the findings that were considered, in order of precedence
 ---@field policy sim.Policy
 
@@ -96,6 +96,15 @@ local function with_explanation(findings, policy)
   return findings, setmetatable({ [found.code] = shared or "DOUBT" }, { __index = policy })
 end
 
+-- Returns the cause of a mark. Values that the run did not wait for are not to blame.
+---@param first sim.Finding? the first finding that gives the run its mark
+---@param findings sim.Finding[]
+---@return sim.Finding?
+local function cause_of(first, findings)
+  return first and finding.refutes_history(first)
+    and lists.find(findings, function(found) return found.evidence.ends_wait end) or first
+end
+
 ---@param findings sim.Finding[]
 ---@param policy sim.Policy
 ---@return sim.Decision
@@ -115,6 +124,6 @@ return function(findings, policy)
   local is_overlooked = ruling == "OVERLOOKED"
   return frozen.verdict({ mark = is_overlooked and "INVALID" or ruling or "VALID",
     valid = not is_overlooked and checker_valid, checker_valid = checker_valid,
-    is_overlooked = is_overlooked, cause = first[ruling],
+    is_overlooked = is_overlooked, cause = cause_of(first[ruling], findings),
     findings = findings, policy = policy })
 end

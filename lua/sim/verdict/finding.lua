@@ -23,6 +23,8 @@ local lists = require "sim.base.lists"
 ---@field symptoms string[]? the kinds of errors in the checker's result
 ---@field effects sim.Finding[]? the findings that this finding explains, because they disappear if
 ---   the run gets more time
+---@field ends_wait true? true for the defect for which the run did not wait for missing values.
+---   It is the cause of the failure, since those values may only be late
 ---@field missed table[]? the limits of the challenge that the run missed
 ---@field silences sim.Silence[]?
 ---@field excuses sim.Excuses? the findings that a simulator limit may have caused

@@ -4,7 +4,6 @@ local finding = require "sim.verdict.finding"
 local histories = require "sim.record.history"
 local lists = require "sim.base.lists"
 local policy = require "sim.verdict.policy"
-local refutations = require "sim.checkers.refutations"
 
 local lacks = {}
 
@@ -22,16 +21,14 @@ function lacks.may_be(found)
     or found.code == "defect" and lists.contains(LACKS, found.location)
 end
 
---- Whether a run is invalid for a wrong result, whatever its nodes may do later.
+--- Returns the first defect that fails a run, and that no later event can explain.
 ---@param run sim.Run
----@param result table the result of its workload's checker
 ---@param findings sim.Finding[]
----@return boolean
-function lacks.is_beyond_doubt(run, result, findings)
-  local wrong = lists.find(findings, function(found)
+---@return sim.Finding?
+function lacks.wrong_result(run, findings)
+  return policy.of(run).defect ~= "DEFECT" and lists.find(findings, function(found)
     return found.code == "defect" and lists.contains(WRONGS, found.location)
-  end)
-  return refutations.has(result) or wrong ~= nil and policy.of(run).defect ~= "DEFECT"
+  end) or nil
 end
 
 --- Whether a finding might only mean that values had not arrived by the end of the run. It is false

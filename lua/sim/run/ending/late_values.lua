@@ -16,6 +16,7 @@ local lists = require "sim.base.lists"
 local open_wait = require "sim.run.ending.open_wait"
 local own_workload = require "sim.run.ending.own_workload"
 local records = require "sim.record"
+local refutations = require "sim.checkers.refutations"
 local results = require "sim.run.results"
 local rounds = require "sim.record.rounds"
 local script_errors = require "sim.diagnosis.script_errors"
@@ -63,8 +64,12 @@ end
 ---@param max_wait integer? see sim.RunHow
 ---@return sim.Lateness
 local function wait(run, lack, max_wait)
-  if lacks.is_beyond_doubt(lack.record, lack.checked.result, lack.findings) then
+  if refutations.has(lack.checked.result) then
     return { wait = { gap = "proven" } }
+  end
+  local wrong = lacks.wrong_result(lack.record, lack.findings)
+  if wrong then
+    return { wait = { gap = "proven", defect = wrong.location } }
   end
   local is_in_history = run.rules.final and lists.find(lack.findings, function(found)
     return lacks.may_be(found) and found.code ~= "diverged"
@@ -123,7 +128,7 @@ end
 ---@param checked sim.CheckedWorkload
 ---@return boolean
 function late_values.has_proven_failure(run, found, checked)
-  return lacks.is_beyond_doubt(run, checked.result, {})
+  return refutations.has(checked.result)
     or found.lateness ~= nil and found.lateness.wait.gap == "proven"
     or run.opts.strict and not run.opts.engine.server and script_error(run) ~= nil
 end

@@ -118,7 +118,8 @@ local function symptoms(draft, known)
       or wordings[found.code].headline == "success")
   end)
   lists.append(lists.append(named, defects_in(refutations[1] and failing or findings)), others)
-  return lists.distinct(lists.contains(named, cause) and named or { cause, table.unpack(named) })
+  local keeps_place = lists.contains(named, cause) and not cause.evidence.ends_wait
+  return lists.distinct(keeps_place and named or { cause, table.unpack(named) })
 end
 
 ---@param draft sim.Draft

@@ -43,6 +43,7 @@ end
 local function items_on_page(judged, write)
   local page = pages.page(judged.run)
   page.is_late = finding.with(judged.decision.findings, "delay") ~= nil
+    or (judged.run.wait or {}).defect ~= nil
   write(page)
   local items = items_of.of_rows(page.rows)
   for _, item in ipairs(items) do
@@ -117,7 +118,9 @@ function history.defect(found, judged)
     end
   end)
   for _, item in ipairs(finding.refutes_history(found) and {} or items) do
-    item.topic = item.topic == "wrong result" and "defect" or item.topic
+    if item.topic == "wrong result" then
+      item.topic = found.evidence.ends_wait and "deciding defect" or "defect"
+    end
   end
   return items
 end

@@ -16,6 +16,7 @@ local lists = require "sim.base.lists"
 ---| "script error" # an error that the headline names
 ---| "disconnected graph"
 ---| "problem" # whatever ended the run, such as a crash
+---| "start" # a node did not serve, since its on_init had not returned
 ---| "other script error"
 ---| "repeated error" # a failed operation or a problem that only quotes the script's error
 ---| "refused message" # a message without a handler, or without a field that its handler declares
@@ -26,6 +27,7 @@ local lists = require "sim.base.lists"
 ---| "no success"
 ---| "reason" # what a search has learned about the cause of its failure
 ---| "lost update" # a node overwrote data at a service, and the checker misses that data
+---| "deciding defect" # a wrong result for which the run did not wait for missing values
 ---| "dropped value" # the network dropped the last message with a lost value
 ---| "late value" # a lost value arrived after the final read
 ---| "lost value"
@@ -87,6 +89,8 @@ local TOPICS = {
     explains = { "lost value", "missed limit", "node warning", "wrong result", "history warning",
       "history note", "pending", "waited" } },
   { topic = "problem", role = "cause" },
+  { topic = "start", role = "cause", after_pass = "warning",
+    explains = { "no success", "node warning", "history warning" } },
   { topic = "other script error", role = "cause", after_pass = "warning" },
   { topic = "refused message", role = "cause", after_pass = "warning" },
   { topic = "misread", role = "cause", after_pass = "hint" },
@@ -97,6 +101,9 @@ local TOPICS = {
   { topic = "repeated error", role = "symptom", is_vague = true },
   { topic = "no success", role = "symptom", is_vague = true },
   { topic = "lost update", role = "cause", follows_story = true },
+  { topic = "deciding defect", role = "symptom",
+    explains = { "dropped value", "late value", "lost value", "wrong result", "missed limit",
+      "difference", "pending" } },
   { topic = "dropped value", role = "symptom", explains = { "missed limit", "difference" } },
   { topic = "late value", role = "symptom", explains = { "difference" } },
   { topic = "lost value", role = "symptom", explains = { "missed limit", "difference" } },

@@ -38,6 +38,11 @@ end
 
 ---@type sim.Phrase
 function phrases.refuted(found, run, beside)
+  local missing = run.wait and run.wait.defect
+    and math.tointeger(found.evidence.result["lost-count"])
+  if missing and missing > 0 then -- the run has not waited for them, so they may only be late
+    return format.count(missing, "value") .. " missing in the final reads"
+  end
   local wrong = {}
   words[run.workload].bad(found.evidence.result, wrong)
   local is_stale = stale.is_certain(stale.blamed(run) or {})

@@ -20,7 +20,6 @@ local GAPS = {
   bound = "a longer wait would take too long to simulate",
   interrupted = "the longer wait was interrupted",
   failed = "the repeat with a longer wait ran out of memory or hit another limit",
-  proven = "the run did not wait, since it fails in any case",
 }
 
 local IN_VIRTUAL_TIME = "In virtual time, as under explore, a run can wait for an hour."
@@ -176,6 +175,9 @@ function words.waits(run)
       late.code == "late" and ("Maelstrom waits %d s before the final reads. "):format(timing.QUIET)
         or "", options, late.evidence.effects[1] and "" or " to explore"))
     items[#items].options = texts
+  elseif wait.gap == "proven" then
+    add("Not tried", "history", "The run did not wait for the missing values, since it has a "
+      .. "wrong result too.", "not waited")
   elseif gap then
     local is_stuck = finding.first(run.findings, "stuck")
     add("Not tried", "options", ("%s: %s. To find out, raise %s."):format(

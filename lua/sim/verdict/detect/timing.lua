@@ -2,6 +2,7 @@
 --- and on its figures, so this detector runs last.
 
 local challenges = require "sim.options.challenges"
+local copy_of = require "sim.base.copy"
 local finding = require "sim.verdict.finding"
 local lists = require "sim.base.lists"
 local timing = require "sim.record.timing"
@@ -46,13 +47,29 @@ local function find_slow_reply(run, findings)
     time = slow.invoke_us * 1000, location = slow.f, evidence = { effects = effects } })
 end
 
+-- Marks the defect for which a run did not wait for its missing values, and puts it first.
+---@param run sim.Run
+---@param findings sim.Finding[]
+---@return sim.Finding[]
+local function with_reason_not_to_wait(run, findings)
+  local location = run.wait and run.wait.defect
+  local wrong = location and lists.find(finding.all(findings, "defect"), function(found)
+    return found.location == location
+  end)
+  if not wrong then
+    return findings
+  end
+  local marked = copy_of(wrong, { evidence = copy_of(wrong.evidence, { ends_wait = true }) })
+  return lists.append({ marked }, lists.filter(findings, function(one) return one ~= wrong end))
+end
+
 ---@param run sim.Run
 ---@param findings sim.Finding[] the findings of the other detectors
 ---@param figures table the run's latencies and message counts (sim.run.results)
 ---@return sim.Finding[] # the given findings and the new ones, in order of precedence
 return function(run, findings, figures)
   local all = lists.append({ find_slow_reply(run, findings) or find_delay(run, findings) },
-    findings)
+    with_reason_not_to_wait(run, findings))
   local missed = challenges.missed(run.challenge, figures, run.opts)
   if missed[1] then
     table.insert(all,

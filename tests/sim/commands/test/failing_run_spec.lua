@@ -175,9 +175,14 @@ describe("the wait for late values", function()
     local INVENTS = LATE .. "node.after(1, function() values:add(-7) end)"
     for _, words in ipairs({ {}, { "--recovery", "60" } }) do
       local lost, _, repeats = follow(INVENTS, table.unpack(words))
-      assert.same({ "INVALID", { gap = "proven" }, 0 }, { lost.decision.mark, lost.wait, repeats })
+      assert.same({ "INVALID", "invented values", false, "proven", 0 }, { lost.decision.mark,
+        lost.decision.cause.location, lost.decision.checker_valid, lost.wait.gap, repeats })
     end
-    assert.matches("may be late: the run did not wait", sim("test", INVENTS).text)
+    local text = sim("test", INVENTS).text:gsub("%s+", " ")
+    assert.matches("INVALID 1 value was read that nobody sent, %d+ values missing in the final "
+      .. "reads .*Sent by no client: %-7 .*did not wait for the missing values", text)
+    assert.not_matches("values? lost", text)
+    assert.not_matches("quiet%-time", text)
     assert.equal("late", follow(INVENTS, "--no-strict").decision.cause.code)
   end)
 
