@@ -20,6 +20,7 @@ local warnings = require "sim.base.warnings"
 ---| "replicas differ" # the nodes differ in an object of the library at the end
 ---| "keeps refusing" # a kind of generated request gets only error 11 in the end
 ---| "endless start" # a script's on_init has not returned in the end
+---| "late start" # it has returned, but too late for the node to serve any client
 ---| "data race" # a program's race detector reported a race
 ---| "graph fails" # a real node could not build the graph
 ---| "unstored replica" # a real node would refuse to start, since a restart would lose a replica
@@ -67,7 +68,7 @@ incidents.LABELS = {
   ["disconnected graph"] = "disconnected graph", ["census failed"] = "census failed",
   ["traceback"] = "tracebacks", ["replicas differ"] = "replicas differ",
   ["keeps refusing"] = "keeps refusing", ["unstored replica"] = "unstored replica",
-  ["endless start"] = "endless start",
+  ["endless start"] = "endless start", ["late start"] = "late start",
 }
 
 local text, integer = schema.text, schema.integer

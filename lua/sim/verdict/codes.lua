@@ -54,6 +54,7 @@
 ---| "unclean shutdown"
 ---| "crashed child"
 ---| "degraded"
+---| "late start"
 ---| "unread node"
 ---| "empty register"
 ---| "few answers"
@@ -127,7 +128,7 @@ return {
     meaning = "a node had an uncaught error; a server's log does not count" },
   { code = "endless start", class = "hang", mark = "OVERLOOKED", traits = { "incident", "stall" },
     except = { hearsay = "INVALID", strict = "INVALID", latency = "UNKNOWN", lenient = "DEFECT" },
-    meaning = "a script's `on_init` has not returned a minute after the run, so it never serves" },
+    meaning = "a script's `on_init` has not returned a minute after the run" },
   { code = "slow reply", class = "hang", mark = "SAME",
     except = { slowed = "DOUBT", latency = "VALID" },
     meaning = "the run fails only because a client gave up on a reply" },
@@ -235,6 +236,10 @@ return {
     meaning = "after `--recovery`, nodes are slower than in a control run without faults, or "
       .. "are still improving. Or some requests fail, but the control run also fails or "
       .. "gets worse over time" },
+  { code = "late start", class = "gap", mark = "DOUBT", traits = { "incident" },
+    except = { short = "VALID", search = "VALID", latency = "VALID" },
+    meaning = "without any fault, a script's `on_init` outlasted the run, so the node served no "
+      .. "client" },
   { code = "unread node", class = "gap", mark = "DOUBT",
     except = { latency = "VALID" },
     meaning = "a node accepted changes, and never answered a read" },

@@ -7,38 +7,39 @@
 ---
 --- The stages are as follows. A stage that does not apply to a run is skipped.
 ---
---- 1. Nodes with a failed disk restart, and a load that faults have covered goes on for a while.
+--- 1. Nodes with a failed disk restart. If faults have left clients too little time to succeed, the
+---    load goes on for a while.
 --- 2. The final reads come 10 s after the load, or after --quiet-time. Maelstrom reads only once,
----    and so do we in any run that it supports. Servers, and other runs with --recovery, get a
----    grace of at least 60 s, in which the reads are repeated while they lack values.
+---    and so do we in any run that it supports, such as a challenge. Servers, and other runs with
+---    --recovery, repeat the reads while they lack values, for 60 s or a longer --recovery.
 --- 3. A user's workload has no deadline, unless --quiet-time sets one. While its checker fails, or
 ---    its services may get calls, the run goes on until its outcome is steady (open_wait.lua).
---- 4. The history is now complete. The last round of stages 2 and 3 counts, but if stage 3 has
----    ended with a failure, its first round counts. Later rounds never change the history.
---- 5. --converge reads the nodes' contents, the library's replicas are compared, and the probes of
----    --recovery test that the nodes serve again (sim.run.recovery).
+--- 4. The history is now complete. The last round of stages 2 and 3 counts. But if stage 3 has not
+---    helped, its first round counts, which shows the same failure in a shorter history.
+--- 5. --converge reads the nodes' contents, the sets and CRDTs that the nodes gossip are compared,
+---    and the probes of --recovery test that the nodes serve again (sim.run.recovery).
 --- 6. The run is judged (verdict.lua). If the round that counts lacks values, the reads are
----    repeated only to explain that (late_values.lua). A probe's write might repair what a node
----    lacks, so a run with --recovery does this before its probes.
+---    repeated only to explain that (late_values.lua). This lasts until the values come, or have
+---    stayed away for at least a minute and four firings of the nodes' longest timer. A probe's
+---    write might repair what a node lacks, so a run with --recovery does this before its probes.
 ---
---- A wrong result, such as a value that nobody sent, fails the run whatever comes later. Such a run
---- gets no wait in stages 3 and 6, and only the probes that need no long wait.
+--- A value is missing if the first final reads lack it. Its delay is the time from the end of the
+--- load until later reads show it. Those reads prove nothing, since a read may have set off the
+--- delivery. So after the verdict, sim.run repeats the run: the repeat waits for twice the delay,
+--- and reads only once. If it lacks the value, and its nodes still send messages or have a timer
+--- that has not fired four times, a second repeat waits for at least eight times the delay.
 ---
---- When is a value lost? A value is missing if the first final reads lack it. Then:
+--- A missing value is then one of the following:
 ---
---- - It is lost if it is still missing when the waits end.
---- - If later reads show it, that proves nothing, since a read may have set off the delivery. So
----   after the verdict, sim.run repeats the run with a --quiet-time of twice the delay, and reads
----   only once. The value is late if that run has it.
---- - Otherwise it is lost. But chance may have delayed it in that run. So if the nodes still send
----   messages, or have a slow timer, it gets one more run with at least eight times the delay.
----
---- A lost value makes the run invalid. A late value passes with a warning if it came in stage 2 or
---- 3. If it came only in stage 6, the run fails, and the verdict says how late it was.
+--- - It is late if a repeat has it. If it came in stage 2 or 3, the run passes with a warning. If
+---   it came in stage 6, as any late value of a challenge does, the run is invalid.
+--- - It is lost if no later read shows it, or if no repeat has it. The run is invalid.
+--- - It is neither if the run also has a wrong result, such as a value that nobody sent. The run
+---   is invalid for that result, and skips the waits of stages 3 and 6 and the long probes.
 ---
 --- Some runs leave the question open, and say so. A run in real time or of servers is not repeated,
---- so reads that pass in stage 2 or 3 are believed. If stage 3 runs out of work, or the nodes have
---- work that is due even later (due_times.lua), a failure is undecided.
+--- so reads that pass in stage 2 or 3 are believed. A run that fails in stage 3 gets the mark "?"
+--- if a longer wait costs too much to simulate, or if skipping time helps (due_times.lua).
 
 local converge = require "sim.run.recovery.converge"
 local failed_disks = require "sim.run.recovery.failed_disks"
@@ -53,6 +54,7 @@ local recovery = require "sim.run.recovery"
 local replicas = require "sim.run.recovery.replicas"
 local results = require "sim.run.results"
 local rounds = require "sim.record.rounds"
+local starts = require "sim.run.recovery.starts"
 local warnings = require "sim.base.warnings"
 
 --- The results of the stages so far. They outlive a failure that ends the run in a later stage.
@@ -137,6 +139,7 @@ function ending.check_nodes(run, how, found)
     found.checked = found.checked or results.check_workload(run)
     return found.checked
   end
+  found.starting = starts.unfinished(run)
   found.contents, found.content_reads = converge.check(run)
   if not (how.reads_once or how.loss) and late_values.precedes_probes(run, found) then
     found.lateness = late_values.before_probes(run, found, checked(), how.max_wait)

@@ -2,51 +2,93 @@
 --- every client, and a workload's checker accepts that as long as other nodes serve.
 ---
 --- A run may end just after a node has restarted, or while a slow start is still under way. So a
---- node that is still starting gets as much time as one that recovers from a fault.
+--- node that is still starting gets as much time as one that recovers from a fault. If its
+--- start ends only then, and it has served nobody, the run has not tested it.
 
 local ending = require "sim.diagnosis.ending"
 local format = require "sim.base.format"
 local incidents = require "sim.record.incidents"
 local lists = require "sim.base.lists"
 local loop = require "sim.run.ending.loop"
+local pending = require "sim.diagnosis.pending"
+local timeline = require "sim.record.timeline"
 local timing = require "sim.record.timing"
 local topology_setup = require "sim.run.topology_setup"
 local warnings = require "sim.base.warnings"
 
 local PART = "on_init" -- the name under which hearsay.internal.startup reports the node's health
 
--- Returns the running nodes whose start has not ended.
+local starts = {}
+
+--- Returns the running nodes whose start has not ended.
 ---@param run sim.Driver
 ---@return string[]
-local function starting_nodes(run)
+function starts.unfinished(run)
   return lists.map(run.world:declarations("lag"), function(lag)
     return lag.part == PART and lag.is_behind and run.world:is_running(lag.node) and lag.node or nil
   end)
 end
 
+-- Reports the nodes that are still starting after the wait, with the line at which one waits.
 ---@param run sim.Driver
-return function(run)
-  local first = starting_nodes(run)[1]
-  if not first then
-    return
-  elseif #ending.live_nodes(run, run.opts.nodes) < #run.opts.nodes then
-    warnings.add(run.warnings, "checks off", ("whether the start of %s ends"):format(first), nil,
-      "it may wait for a node that has crashed")
-    return
-  end
-  local seconds = run.opts.engine.is_virtual and math.max(timing.grace(run), timing.back_off(run))
-    or timing.QUIET
-  topology_setup.make_fast(run)
-  loop.until_good(run, { seconds = seconds, pause = 1,
-    look = function() return not starting_nodes(run)[1] end })
-  local nodes = starting_nodes(run)
+---@param nodes string[]
+local function report_endless(run, nodes)
   local outage = lists.find(run.world:declarations("outage"), function(one)
     return one.part == PART and one.why and lists.contains(nodes, one.node)
   end)
   if outage then
-    incidents.add(run, { kind = "endless start", node = outage.node, count = #nodes,
-      summary = format.clean(("%s never serves: %s"):format(outage.node, outage.why)),
-      text = ("its start had not ended %d s after the load. If it only needs longer, raise "
-        .. "--recovery"):format(timing.after_load(run, run:time_us())) })
+    local why, advice = outage.why:match("^(.*)%. (.*)$")
+    incidents.add(run, { kind = "endless start", node = outage.node, time = run:time_us() * 1000,
+      summary = format.clean(("%s not serve, since %s"):format(
+        nodes[2] and format.count(#nodes, "node") .. " do" or outage.node .. " does", why)),
+      text = ("it still waits there. %s. If it only needs longer, raise --recovery"):format(advice)
+    })
   end
 end
+
+-- Reports the first of some nodes that has failed all its operations. Faults would excuse that, and
+-- the probes of --recovery test such a node.
+---@param run sim.Driver
+---@param nodes string[] the nodes whose start has outlasted the history
+local function report_untested(run, nodes)
+  if run.opts.recovery or not timeline.is_fault_free(run) then
+    return
+  end
+  local idle = lists.find(nodes, function(id)
+    local asked = lists.filter(run.history, function(op) return op.node == id end)
+    return asked[1] and not lists.find(asked, function(op) return op.outcome == "ok" end)
+  end)
+  if idle then
+    incidents.add(run, { kind = "late start", node = idle,
+      summary = idle .. " served no client, since its start ended only after the run",
+      text = "the run has not tested it. To wait for its start, add --warm-up" })
+  end
+end
+
+--- Waits for the starts that have not ended. Raises a failure if the run ends meanwhile.
+---@param run sim.Driver
+---@param late string[] the result of `starts.unfinished` at the end of the history
+---@return sim.Recovered
+function starts.check(run, late)
+  local first = starts.unfinished(run)[1]
+  if first and #ending.live_nodes(run, run.opts.nodes) < #run.opts.nodes then
+    warnings.add(run.warnings, "checks off", ("whether the start of %s ends"):format(first), nil,
+      "it may wait for a node that has crashed")
+    return {}
+  elseif first then
+    local seconds = run.opts.engine.is_virtual and math.max(timing.grace(run), timing.back_off(run))
+      or timing.QUIET
+    topology_setup.make_fast(run)
+    loop.until_good(run, { seconds = seconds, pause = 1,
+      look = function() return not starts.unfinished(run)[1] end })
+  end
+  local nodes = first and starts.unfinished(run) or {}
+  if not nodes[1] then
+    report_untested(run, late)
+    return {}
+  end
+  report_endless(run, nodes)
+  return { pending = pending.read(run) }
+end
+
+return starts

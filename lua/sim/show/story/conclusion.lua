@@ -81,6 +81,10 @@ function conclusion.add_events(run, rows, end_us, add, raised_us)
   elseif problem then
     add(problem.time // 1000, "broken", describe_problem(problem, run.opts.roles), problem.node)
   else
+    local cause = run.decision.cause
+    if cause and cause.time and cause.time // 1000 > run.duration_us then -- found by a later check
+      end_us = cause.time // 1000
+    end
     add(end_us, "broken", roles.in_text(rows[1] and rows[1].label .. ": " .. text_of(run, rows[1])
       or verdicts.line(verdicts.of(run)), run.opts.roles))
     for i = 2, #rows do -- add the rows that continue the first row

@@ -16,7 +16,22 @@ describe("a start", function()
   it("that never ends makes the run invalid, and the verdict names its line", function()
     local run = run_with("while true do node.sleep(0.5) end")
     assert.same({ "INVALID", "endless start" }, { run.decision.mark, run.decision.cause.code })
-    assert.matches("n1 never serves: on_init has not returned from %S+:%d+", bench.verdict(run))
+    assert.matches("n1 does not serve, since on_init has not returned from %S+:%d+",
+      bench.verdict(run))
+  end)
+
+  it("that is too slow is described at one time", function()
+    local run = run_with("node.sleep(100)")
+    assert.equal(run.decision.cause.time, run.pending[1].time)
+    assert.is_true(run.decision.cause.time > 60e9)
+  end)
+
+  it("that outlasts the run leaves a doubt, unless probes test the node", function()
+    local run = run_with("node.sleep(30)")
+    assert.same({ "DOUBT", "late start" }, { run.decision.mark, run.decision.cause.code })
+    assert.equal("VALID", run_with("node.sleep(30)", "--warm-up 31").decision.mark)
+    assert.equal("VALID", run_with("node.sleep(30)", "--recovery 60").decision.mark)
+    assert.equal("VALID", run_with("node.sleep(4)").decision.mark)
   end)
 
   it("may outlast the run, by a minute or by --recovery", function()
