@@ -12,6 +12,7 @@ local interrupts = require "sim.base.interrupts"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
+local pages = require "sim.show.page"
 local printer = require "sim.options.printer"
 
 ---@class sim.Job
@@ -152,7 +153,7 @@ end
 function sweep.tell(progress, shown)
   if progress then
     shown:clear()
-    io.stderr:write("hearsay: ", progress, "\n")
+    pages.complain("hearsay: " .. progress)
   end
 end
 

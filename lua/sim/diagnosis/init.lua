@@ -152,7 +152,7 @@ local function collect_warnings(run)
   local sent, links = run.counts.servers.sent, (#run.opts.nodes) ^ 2
   local is_storm = sent > math.max(STORM, STORM_ON_LINK * links * #run.history)
   if not run.problems[1] and is_storm and not run.opts.engine.server then
-    warnings.add(list, "message storm", "the cluster", nil, "its nodes sent " .. format.whole(sent)
+    warnings.add(list, "message storm", "the cluster", nil, "the nodes sent " .. format.whole(sent)
       .. " messages for " .. format.count(#run.history, "operation") .. ". " .. storms.explain(run))
   end
   local circling = not run.problems[1] and storms.circling(run)

@@ -12,6 +12,7 @@ local MAJORITY = 0.5 -- the share of the messages that a pattern must exceed to 
 local STANDSTILL = 100000 -- if time stands still, blame messages only if this many were sent
 local LONG_AFTER_US = 5000000 -- this long after the load, no value should still be in transit
 local RECENT_US = 2000000 -- a chain of messages is still active if it grew this recently
+local EXAMPLE = 70 -- the columns for a message, which a screen cannot break into lines
 local ROUNDS = 2 -- no value needs more hops than this many times the number of nodes
 
 local storms = {}
@@ -41,9 +42,10 @@ local function is_reply(line)
   return line:find('"in_reply_to"%s*:%s*[^%sn]') ~= nil
 end
 
----@param run sim.Run
+--- Returns how many requests of the nodes have timed out so far.
+---@param run sim.Run a run whose world has not been closed yet
 ---@return integer
-local function timed_out_requests(run)
+function storms.timed_out_requests(run)
   local count = 0
   for _, id in ipairs(run.opts.nodes) do
     count = count + run.world:activity(id).timeouts
@@ -96,7 +98,7 @@ function storms.explain(run)
   end, SHOWN)
   return types[1] and table.concat({
     ("By type, the latest messages are %s."):format(format.join(shares, " and ")),
-    detail(lines, types[1], timed_out_requests(run), services.names_in(run)) }, " ") or ""
+    detail(lines, types[1], storms.timed_out_requests(run), services.names_in(run)) }, " ") or ""
 end
 
 --- Describes messages that nodes were still forwarding in a long chain when a run ended, long after
@@ -138,7 +140,10 @@ function storms.amend(run, message)
   local _, _, ending = world:ending()
   local lines = world:samples()
   if ending.code == "storm" and lines[1] then
-    return ("%s %s One of them: %s"):format(ending.reason, storms.explain(run), ending.example)
+    local example = #ending.example > EXAMPLE and ending.example:match('"body":%s*(.*)}')
+      or ending.example
+    return ("%s %s One of them: %s"):format(ending.reason, storms.explain(run),
+      format.cut(example, EXAMPLE))
   end
   -- Time also stands still if a node sleeps for 0 s in a loop without sending anything, so blame
   -- the messages only if there are many.

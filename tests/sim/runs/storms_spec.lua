@@ -13,7 +13,7 @@ local RESEND = 'n%d resends "gossip" to n%d without a pause.* The usual cause is
 
 describe("a storm ends the run, and the screen names its type and its cause:", function()
   for _, case in ipairs({
-    { "bug=answers", CIRCLE, "#slow" }, { "padding=20000", CIRCLE, "#slow" },
+    { "bug=answers", CIRCLE, "#slow" },
     { "bug=forwards", MULTIPLY, "" }, { "bug=resends", RESEND, "#slow" },
     { "padding=100", CIRCLE, "#full" }, { "bug=timer", CIRCLE, "#full" },
     { "'bug=one value'", CIRCLE, "#full" }, { "bug=forwards padding=2000", MULTIPLY, "#full" },
@@ -22,8 +22,8 @@ describe("a storm ends the run, and the screen names its type and its cause:", f
     it(arguments .. " " .. tier, function()
       local run = bench.run(GOSSIP .. arguments)
       assert.equal("storm", run.decision.cause.code)
-      assert.matches(cause .. '.* 100%% gossip%. One of them: {.*"type":"gossip"',
-        run.problems[1].text)
+      local example = run.problems[1].text:match(cause .. ".* 100%% gossip%. One of them: ({.*)")
+      assert.is_true(example ~= nil and #example <= 70, run.problems[1].text)
       bench.at_most(1500000, run.world:node_work(), "the work", run) -- a script needs under 3 s
     end)
   end
@@ -41,11 +41,26 @@ describe("a storm ends the run, and the screen names its type and its cause:", f
   end)
 end)
 
+describe("large messages that circle without latency", function()
+  for _, program in ipairs({ GOSSIP .. "padding=20000", BUSY .. "way=heartbeats bytes=20000" }) do
+    it("soon end the run unjudged, since it may be correct: " .. program .. " #slow", function()
+      local run = bench.run(program)
+      assert.same({ "UNKNOWN", "heavy traffic" },
+        { run.decision.mark, run.decision.cause.location })
+      assert.matches('"%a+" messages of %d+ bytes circle.* The usual cause is.* raise %-%-latency',
+        bench.verdict(run))
+      bench.at_most(1500000, run.world:node_work(), "the work", run)
+    end)
+  end
+end)
+
 describe("no storm:", function()
   for _, case in ipairs({
     { "way=heartbeats", "--time-limit 15", "#slow" },
     { "way=token bytes=10000", "--time-limit 5", "#slow" },
     { "way=transfer bytes=100000", "--rate 20 --time-limit 2", "#slow" },
+    { "way=swaps bytes=10000", "--node-count 2 --time-limit 5", "#slow" },
+    { "'way=lazy windows'", "--node-count 8 --rate 2 --time-limit 5", "#full" },
     { "way=ping-pong", "--time-limit 15", "#full" },
     { "'way=lazy heartbeats'", "--node-count 12 --time-limit 6", "#full" },
     { "way=heartbeats bytes=20000", "--latency 100 --time-limit 20", "#full" },

@@ -25,9 +25,14 @@ function nodes.problem(found, judged)
   if not problem or problem["our-limit"] or judged.root and judged.root.explains == problem then
     return {}
   end
-  return { { topic = "problem", rows = { row("Nodes", "error", ("%s at %s: %s"):format(problem.node,
-    format.seconds(problem.time), printable(problem.brief or problem.text)),
-    { kind = "problem", log = problem.log, quote = problem.headline }) } } }
+  local time, text = format.seconds(problem.time), printable(problem.brief or problem.text)
+  local first = row("Nodes", "error", ("%s at %s: %s"):format(problem.node, time, text),
+    { kind = "problem", log = problem.log, quote = problem.headline })
+  local details = found.code == "storm" and found == judged.decision.cause and text:match("%. (.*)")
+  if details then -- the headline has the first sentence
+    first.quote, first.brief = nil, ("stopped at %s. %s"):format(time, details)
+  end
+  return { { topic = "problem", rows = { first } } }
 end
 
 ---@type sim.Items

@@ -36,9 +36,10 @@ end
 ---@return sim.Row[]
 local function rows_of(warning, run, is_quoted)
   local log = lists.contains(FROM_LOGS, warning.kind) and "node-logs/" .. warning.node .. ".log"
+  local is_of_all = warning.node == "the cluster" and not warning.time
   local rows = { items_of.row((warning.kind:gsub("^%l", string.upper)),
     lists.contains(REMARKS, warning.kind) and "remark" or "warning",
-    source_of(warning, run) .. ": " .. items_of.printable(warning.text),
+    (is_of_all and "" or source_of(warning, run) .. ": ") .. items_of.printable(warning.text),
     { kind = warning.kind, log = log or nil,
       quote = log and (script_errors.split(warning.text) or warning.text) or nil }) }
   for _, line in ipairs(warning.excerpt or {}) do
