@@ -18,14 +18,19 @@ local overload = require "sim.challenge.overload"
 local policy = require "sim.verdict.policy"
 local printer = require "sim.options.printer"
 local results = require "sim.run.results"
+local storms = require "sim.diagnosis.storms"
 local workloads = require "sim.workloads"
 
 -- A run whose nodes are processes is abandoned as a message storm if it has sent more than STORM
 -- messages in all, and also more than ON_LINK messages per link and operation.
 local STORM, ON_LINK = 100000, 40
--- A run is stopped once it has sent this many times the messages that its challenge allows. A run
--- with fewer is cheap to finish, and its figures show the user how far it is from the limit.
+-- A run that has sent more messages than its challenge allows is stopped once they weigh this many
+-- times as much. A lighter run is cheap to finish, and then shows all its figures.
 local HOPELESS = 10
+local UNIT_BYTES = 128 -- this many bytes weigh as much as a message, as in core/sim/observers
+-- A run in which no operation has succeeded is stopped once this many requests of its nodes have
+-- timed out. It might still recover, so it stays unjudged.
+local FUTILE = 50000
 -- A challenge limits the messages per operation. To bound the messages of a whole run, we assume
 -- this many times the planned operations, to allow for random variation and the final reads.
 local MARGIN = 1.2
@@ -39,6 +44,9 @@ local SAMPLING = 0.25 -- seconds between two samples of this machine's load
 local MAX_WORK = 24e6
 local SLOW = "The run has too many messages and timers for virtual time"
 local STORMY = "The nodes flood the network, which would take too long in virtual time"
+local CIRCLING = ("No operation had succeeded when %s requests between the nodes had timed out, "
+  .. "so the run was stopped. The usual cause is a request that nodes forward to each other in a "
+  .. "circle"):format(format.whole(FUTILE))
 local OVERLOADED = "It failed in real time, but this machine was overloaded. Try again when it "
   .. "is idle, or with --virtual-time"
 
@@ -67,7 +75,7 @@ local OVERLOADED = "It failed in real time, but this machine was overloaded. Try
 ---@field words string[] the same command in words, each quoted for a shell
 ---@field arguments string[] the arguments of `test` that repeat the run
 
-local is_slow -- whether on_start stopped this thread's latest run for exceeding MAX_WORK
+local why_stopped ---@type string? why on_start has stopped this thread's latest run
 local machine_load = overload.new() -- samples of the load during this thread's latest run
 
 -- Returns the number of messages between nodes above which a run is sure to miss the limits. If
@@ -109,7 +117,7 @@ end
 ---@return string?
 local function why_given_up(run, decision, has_fallen_back)
   if run.interrupted and decision.valid ~= false then
-    return is_slow and SLOW or STORMY
+    return why_stopped or STORMY
   end
   local has_crashed = lists.find(run.findings, function(found) return found.class == "crash" end)
   return has_fallen_back and overload.is_shown(machine_load) and decision.valid == false
@@ -194,7 +202,7 @@ local function attempt_of(run, has_fallen_back)
   local again, counts = repeat_of(run, decision), doubts.count_served(run)
   local attempt = { seed = run.opts.seed, figures = keys.figures(run, decision),
     operations = counts.operations, ok = counts.ok, served = counts.served,
-    messages = run.results.net.all["msg-count"], bytes = run.counts.bytes,
+    messages = run.results.net.all["msg-count"], bytes = run.sent_bytes,
     command = results.command(run, again, decision), arguments = printer.words(again),
     words = results.command_words(run, again, decision),
     passes = given_up and "unknown" or decision.valid,
@@ -217,7 +225,7 @@ local function attempt_of(run, has_fallen_back)
     return found.evidence.excuses == "run" or found.evidence.excuses == "all"
   end)
   attempt.limit = attempt.account.limit or wide and headline.phrase(wide, run) or nil
-  attempt.is_enough = not run.workers[1]
+  attempt.is_enough = not run.workers[1] or given_up == CIRCLING
     or attempt.passes == false and not is_near_miss(run, decision)
   attempt.is_judged = not (finding.first(run.findings, "no success")
     or finding.with(run.findings, "gives no verdict"))
@@ -253,6 +261,33 @@ local function work_of(run, messages)
   return events * opts.engine.cost
 end
 
+-- Whether the nodes' requests keep timing out, and no client has had a successful answer.
+---@param run sim.Driver a run whose load has begun
+---@return boolean
+local function is_futile(run)
+  return not lists.find(run.history, function(op)
+    local is_local = run.rules.operations[op.f].is_local
+    return op.outcome == "ok" and not (is_local and is_local(op))
+  end) and storms.timed_out_requests(run) >= FUTILE
+end
+
+-- Returns why a run in virtual time must be stopped, or nil.
+---@param run sim.Driver
+---@param counts table the result of `world:counts`
+---@param allowed number the result of allowed_messages
+---@return string?
+local function why_stop(run, counts, allowed)
+  local sent = counts.servers.sent
+  if run.has_begun and work_of(run, sent + counts.clients.sent) > MAX_WORK then
+    return SLOW
+  elseif run.counts then -- the history is complete
+    return nil
+  elseif sent > allowed and sent + counts.bytes / UNIT_BYTES > HOPELESS * allowed then
+    return STORMY
+  end
+  return run.has_begun and sent >= FUTILE and is_futile(run) and CIRCLING or nil
+end
+
 -- Sets up the periodic checks of a run. In virtual time every message must be simulated, so an
 -- endless message storm could take hours. The checks therefore stop a run that is far over its
 -- message limit or exceeds MAX_WORK. They also stop a storm between processes, which real time can
@@ -264,15 +299,14 @@ end
 ---@param opts sim.Description
 ---@param get_run fun(): sim.Driver?
 local function on_start(world, opts, get_run)
-  local hopeless = HOPELESS * allowed_messages(opts)
+  local allowed = allowed_messages(opts)
   local function look()
     local counts = world:counts()
     local usual = ON_LINK * opts.node_count ^ 2 * opts.rate * world:now_us() / 1e6
     local messages = counts.servers.sent + counts.clients.sent
     local run = get_run()
-    is_slow = run and run.has_begun and work_of(run, messages) > MAX_WORK
-    if is_slow or run and not run.counts and counts.servers.sent > hopeless
-      or opts.engine.is_process and messages > math.max(STORM, usual) then
+    why_stopped = run and why_stop(run, counts, allowed)
+    if why_stopped or opts.engine.is_process and messages > math.max(STORM, usual) then
       machine.deadline(machine.now())
     else
       world:after(TICK, look)

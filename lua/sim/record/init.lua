@@ -22,7 +22,7 @@ local FACTS = {
   "start_us", "duration_us", "counts", "journal", "drops", "fingerprint", "waited", "dead_tasks",
   "spread", "picture", "measures", "measure_pictures", "groups", "pending", "services",
   "unanswered", "mute_nodes", "late_replies", "ignored_cas", "content_reads", "has_no_handlers",
-  "has_link_latencies",
+  "has_link_latencies", "sent_bytes",
 }
 
 local IS_FACT = {}

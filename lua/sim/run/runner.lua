@@ -101,6 +101,7 @@ local function drive(run, how)
   topology_setup.start(run)
   local message, status = run:try(make_history, how, found)
   run.counts, run.duration_us = run:count_messages(), found.duration_us or run:time_us()
+  run.sent_bytes = world:counts().bytes
   run.services = declared.snapshot(run.cluster)
   topology_setup.finish(run) -- like the counts, its figures leave out the operations that follow
   local control <close> = run.control

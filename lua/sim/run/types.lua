@@ -112,6 +112,7 @@
 ---@field results table the checkers' results, see sim.run.results
 ---@field details table further data for the screen and the report, see sim.run.results
 ---@field counts table the numbers of messages, from world:counts
+---@field sent_bytes integer? the size of all messages until the end of the history
 ---@field problems sim.Problem[]
 ---@field warnings sim.Warning[]
 ---@field broken table the violations of the nodes' own invariants, from world:broken

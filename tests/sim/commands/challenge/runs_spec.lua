@@ -146,8 +146,27 @@ end)]])
     local progress = "the load was at %d%.%d of 10 s, and the nodes had sent 5,000 messages%. "
       .. "By type, the latest messages are 100%% count%."
     assert.matches("in seed 1, " .. progress, interrupt("challenge 1 mine.lua").err)
-    assert.matches("UNKNOWN interrupted.* Interrupted: the cluster: " .. progress,
+    assert.matches("UNKNOWN interrupted.* Interrupted: " .. progress,
       (interrupt("test mine.lua --challenge 1 --no-report").out:gsub("%s+", " ")))
+  end)
+
+  it("end soon, and unjudged, if the nodes only forward requests in a circle #full", function()
+    sh:write("mine.lua", [[local node = require "hearsay"
+      node.on("generate", function(msg) return node.rpc(node.peers[1], msg.body) end)]])
+    local ran = sh:run(sh.root .. "/sim challenge 2 mine.lua", { cwd = sh.folder })
+    assert.equal(2, ran.status)
+    assert.matches("No operation had succeeded.* in a circle", (ran.out:gsub("%s+", " ")))
+  end)
+
+  it("end at the limit on messages if those are large #full", function()
+    sh:write("mine.lua", star({}) .. [[
+      local text = ("x"):rep(2000)
+      node.on("note", function() end)
+      node.every(0.1, function()
+        for _, peer in ipairs(node.peers) do node.send(peer, { type = "note", text = text }) end
+      end)]])
+    local ran = sh:run(sh.root .. "/sim challenge 3e mine.lua", { cwd = sh.folder })
+    assert.matches("7%d,%d+ messages between nodes in the first", (ran.out:gsub("%s+", " ")))
   end)
 
   it("keep a verdict when ^C ends its repeat", function()
