@@ -16,7 +16,7 @@ local timeline = require "sim.record.timeline"
 --- The results of the checks. In the result of one check, `false` withdraws an earlier result.
 ---@class sim.Recovered
 ---@field serving string[]? the nodes that have answered every probe
----@field starting string[]? the nodes whose start had not ended when the history did
+---@field starting sim.Start[]? the nodes whose start had not ended when the history did
 ---@field unserved sim.Unserved? the probe that a node has failed, if any
 ---@field has_recovered boolean? see sim.Run
 ---@field pending sim.Pending[]|false|nil see sim.Run

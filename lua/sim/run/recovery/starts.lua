@@ -20,28 +20,40 @@ local PART = "on_init" -- the name under which hearsay.internal.startup reports 
 
 local starts = {}
 
---- Returns the running nodes whose start has not ended.
+--- A node whose start has not ended.
+---@class sim.Start
+---@field node string
+---@field why string? names the line at which it waits, once the start is overdue
+---@field advice string?
+
+--- Returns the starts that have not ended, of the running nodes.
 ---@param run sim.Driver
----@return string[]
+---@return sim.Start[]
 function starts.unfinished(run)
+  local reasons = {}
+  for _, outage in ipairs(run.world:declarations("outage")) do
+    reasons[outage.node] = outage.part == PART and outage.why or reasons[outage.node]
+  end
   return lists.map(run.world:declarations("lag"), function(lag)
-    return lag.part == PART and lag.is_behind and run.world:is_running(lag.node) and lag.node or nil
+    if lag.part == PART and lag.is_behind and run.world:is_running(lag.node) then
+      local why, advice = (reasons[lag.node] or ""):match("^(.*)%. (.*)$")
+      return { node = lag.node, why = why, advice = advice }
+    end
+    return nil
   end)
 end
 
 -- Reports the nodes that are still starting after the wait, with the line at which one waits.
 ---@param run sim.Driver
----@param nodes string[]
+---@param nodes sim.Start[]
 local function report_endless(run, nodes)
-  local outage = lists.find(run.world:declarations("outage"), function(one)
-    return one.part == PART and one.why and lists.contains(nodes, one.node)
-  end)
-  if outage then
-    local why, advice = outage.why:match("^(.*)%. (.*)$")
-    incidents.add(run, { kind = "endless start", node = outage.node, time = run:time_us() * 1000,
+  local start = lists.find(nodes, function(one) return one.why ~= nil end)
+  if start then
+    incidents.add(run, { kind = "endless start", node = start.node, time = run:time_us() * 1000,
       summary = format.clean(("%s not serve, since %s"):format(
-        nodes[2] and format.count(#nodes, "node") .. " do" or outage.node .. " does", why)),
-      text = ("it still waits there. %s. If it only needs longer, raise --recovery"):format(advice)
+        nodes[2] and format.count(#nodes, "node") .. " do" or start.node .. " does", start.why)),
+      text = ("it still waits there. %s. If it only needs longer, raise --recovery")
+        :format(start.advice),
     })
   end
 end
@@ -49,30 +61,31 @@ end
 -- Reports the first of some nodes that has failed all its operations. Faults would excuse that, and
 -- the probes of --recovery test such a node.
 ---@param run sim.Driver
----@param nodes string[] the nodes whose start has outlasted the history
+---@param nodes sim.Start[] the starts that have outlasted the history
 local function report_untested(run, nodes)
   if run.opts.recovery or not timeline.is_fault_free(run) then
     return
   end
-  local idle = lists.find(nodes, function(id)
-    local asked = lists.filter(run.history, function(op) return op.node == id end)
+  local idle = lists.find(nodes, function(start)
+    local asked = lists.filter(run.history, function(op) return op.node == start.node end)
     return asked[1] and not lists.find(asked, function(op) return op.outcome == "ok" end)
   end)
   if idle then
-    incidents.add(run, { kind = "late start", node = idle,
-      summary = idle .. " served no client, since its start ended only after the run",
-      text = "the run has not tested it. To wait for its start, add --warm-up" })
+    incidents.add(run, { kind = "late start", node = idle.node,
+      summary = idle.node .. " served no client, since its start ended only after the run",
+      text = format.clean(("the run has not tested it%s. To wait for it, add --warm-up %d")
+        :format(idle.why and ", since " .. idle.why or "", run:time_us() // 1000000 + 1)) })
   end
 end
 
 --- Waits for the starts that have not ended. Raises a failure if the run ends meanwhile.
 ---@param run sim.Driver
----@param late string[] the result of `starts.unfinished` at the end of the history
+---@param late sim.Start[] the result of `starts.unfinished` at the end of the history
 ---@return sim.Recovered
 function starts.check(run, late)
   local first = starts.unfinished(run)[1]
   if first and #ending.live_nodes(run, run.opts.nodes) < #run.opts.nodes then
-    warnings.add(run.warnings, "checks off", ("whether the start of %s ends"):format(first), nil,
+    warnings.add(run.warnings, "checks off", ("whether the start of %s ends"):format(first.node), nil,
       "it may wait for a node that has crashed")
     return {}
   elseif first then
