@@ -194,13 +194,13 @@ TEST(out_of_memory_in_init)
       assert_int_equal(f.node->count, 3);
       fixture_ask(&f, 2, "\"type\":\"who\"");
       if (!is_clean && slice_contains(bytes_slice(&f.world.sent), "node.spawn: out of memory")) {
-        assert_logged(&f, "on_init failed"); /* it had no coroutine */
+        assert_logged(&f, "the start failed"); /* it had no coroutine */
         assert_true(slice_contains(bytes_slice(&f.world.sent), "\"code\":11"));
         fake_platform_forget(&f.world);
-      } else if (!is_clean && slice_contains(bytes_slice(&f.world.sent), "on_init failed")) {
-        assert_logged(&f, "on_init failed");
+      } else if (!is_clean && slice_contains(bytes_slice(&f.world.sent), "the start failed")) {
+        assert_logged(&f, "the start failed");
         assert_reply(&f, "\"type\":\"error\",\"in_reply_to\":2,\"code\":11,\"text\":"
-                         "\"a function given to on_init failed: not enough memory\"");
+                         "\"the start failed: not enough memory\"");
       } else {
         assert_reply(&f, "\"type\":\"who_ok\",\"in_reply_to\":2,\"id\":\"n1\"");
       }

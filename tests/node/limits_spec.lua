@@ -213,7 +213,7 @@ describe("limits of ./node:", function()
       node_ids = { "n1" } }) .. "\n")
     local said = sh:run(("./node --max-instructions 1000000 %s <%s"):format(
       shell.quote(sh:path("init.lua")), shell.quote(sh:path("input"))))
-    assert.matches("on_init failed: .*init.lua:1: over 1000000 instructions", said.out)
+    assert.matches("the start failed: .*init.lua:1: over 1000000 instructions", said.out)
   end)
 end)
 

@@ -74,7 +74,7 @@ end
 --- Returns why the node serves nothing, if its start has failed.
 ---@return string?
 function startup.failure()
-  return has_failed and "a function given to on_init failed: " .. first_line(first_error) or nil
+  return has_failed and "the start failed: " .. first_line(first_error) or nil
 end
 
 local function is_starting()

@@ -290,7 +290,7 @@ describe("init", function()
     ]], { init = false, strict = false })
     local ok, message = nodes.cluster:init()
     assert.is_nil(ok)
-    assert.matches('n0 did not answer "init": crash %(13%): a function given to on_init failed',
+    assert.matches('n0 did not answer "init": crash %(13%): the start failed',
       message)
     assert.matches(":3: not today\nstack traceback", nodes:log("n0"))
     local reply, err = nodes:ask("n0", { type = "go" }) -- it must not serve without its data

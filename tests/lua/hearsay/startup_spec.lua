@@ -76,9 +76,9 @@ describe("a client's request", function()
       for _ = 1, 2 do -- the first request is waiting when the error comes
         local _, err = nodes:ask("n0", READ)
         assert.equal(11, err.code)
-        assert.matches("a function given to on_init failed", err.text)
+        assert.matches("the start failed", err.text)
       end
-      assert.matches("^a function given to on_init failed", health(nodes))
+      assert.matches("^the start failed", health(nodes))
     end
   end)
 end)

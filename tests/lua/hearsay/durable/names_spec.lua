@@ -35,7 +35,7 @@ describe("a node with stored objects", function()
   end)
 
   it("refuses a script that keeps nothing, or runs with durable=false", function()
-    assert.matches('has the object "a"', refusal(""))
+    assert.matches('the start failed: .*has the object "a"', refusal(""))
     assert.matches("`durable` is off", refusal(script(), { args = { durable = false } }))
   end)
 
