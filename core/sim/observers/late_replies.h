@@ -23,7 +23,8 @@ struct late_line {
 
 struct expired_call;
 
-/* A zeroed struct is empty. Further lines are ignored. */
+/* The lines of a run that have had late replies. A zeroed struct is empty. Only the first
+ * LATE_REPLIES_LINES such lines are recorded. */
 struct late_replies {
   struct late_line lines[LATE_REPLIES_LINES];
   size_t count;

@@ -1,6 +1,6 @@
 --- The strategy that injects one fault during another, for example restarting an application while
---- its database is paused. The combinations that a ✔ requires run first, and their results appear
---- in the checklist table. Later seeds try all other combinations too.
+--- its database is paused. The checklist requires some of these combinations before it gives a ✔,
+--- so the strategy's first seeds run those. Its later seeds go through all combinations in turn.
 
 local lists = require "sim.base.lists"
 local nested = require "sim.explore.checklist.nested"

@@ -1,5 +1,6 @@
---- Builds the lines of a chosen step. Quoted lines show their source, the others only their
---- effects.
+--- Builds the lines that a story prints below one step of a script. The lines of the script that
+--- the story quotes appear with their source. Of all others, it shows only what they have changed
+--- or sent.
 
 local lists = require "sim.base.lists"
 local words_of = require "sim.show.story.script.words"
