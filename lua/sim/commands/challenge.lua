@@ -48,7 +48,7 @@ local challenge = {
       .. "Ctrl-C prints the results so far. A pass is "
       .. "marked with ! if many operations failed, if the nodes end with different data, or if a "
       .. "run leaves another doubt. A proven bug fails it, even if Maelstrom overlooks that bug.",
-    "Without a name it lists the challenges, and the program that you last tried with each.",
+    "Without a name it lists the challenges, each with your last program.",
   },
   examples = {
     { "do I pass 3d?", "challenge 3d mine.lua" },
