@@ -1,11 +1,40 @@
 --- The reference of commands and options, from the tables that parse them.
 
 local commands = require "sim.commands"
+local lists = require "sim.base.lists"
 local option_table = require "sim.options.table"
 
 local OF_RUN = "options-of-a-run" -- the anchor of that section
 
 local options = {}
+
+---@class docs.Command
+---@field title string its heading, such as "live ask"
+---@field typed string the words that start it, such as "./live ask"
+---@field command table see sim.commands
+
+-- Returns the commands of all three programs.
+---@return docs.Command[]
+local function all_commands()
+  local all = lists.map(commands.names, function(name)
+    return { title = name, typed = "./sim " .. name, command = commands.find(name) }
+  end)
+  table.insert(all, { title = "node", typed = "./node", command = require "cli.node" })
+  -- Only ./live has this C module, and it may not be built. While its commands load, they read just
+  -- this constant, for an error message.
+  package.loaded["live.core"] = { SUBJECT_BYTES = 0 }
+  for _, name in ipairs(require "live.command_names") do
+    table.insert(all, { title = "live " .. name, typed = "./live " .. name,
+      command = require("live." .. name:gsub("%-", "_")) })
+  end
+  return all
+end
+
+---@param title string
+---@return string
+local function anchor_of(title)
+  return (title:gsub(" ", "-"))
+end
 
 -- A text of the help as Markdown.
 ---@param text string
@@ -20,7 +49,8 @@ local function row(option)
   local default = option.shown or option.takes and option.default
   return ("| %s`--%s%s` | %s%s |"):format(
     option.short and ("`-%s`, "):format(option.short) or "", option.name,
-    option.takes and " " .. option.takes or "", escaped(option.help),
+    option.takes and (option.optional and "[=%s]" or " %s"):format(option.takes) or "",
+    escaped(option.help),
     default and default ~= "none" and (". Default: %s"):format(escaped(tostring(default))) or "")
 end
 
@@ -43,15 +73,17 @@ end
 -- elsewhere in the same words gets only a link.
 ---@param lines string[]
 ---@param command table
+---@param title string
 ---@param anchors table<string, string> where each row is; it gets the new ones
-local function add_own_options(lines, command, anchors)
+local function add_own_options(lines, command, title, anchors)
   local own, links = {}, {}
-  for _, option in ipairs(command.options or {}) do
+  local named = lists.filter(command.options or {}, function(option) return option.name end)
+  for _, option in ipairs(named) do
     local anchor = anchors[row(option)]
     if anchor then
       table.insert(links, ("[`--%s`](#%s)"):format(option.name, anchor))
     else
-      anchors[row(option)] = command.name
+      anchors[row(option)] = anchor_of(title)
       table.insert(own, option)
     end
   end
@@ -67,11 +99,9 @@ end
 --- A link to each command.
 ---@return string
 function options.overview()
-  local links = {}
-  for i, name in ipairs(commands.names) do
-    links[i] = ("[`%s`](#%s)"):format(name, name)
-  end
-  return table.concat(links, ", ")
+  return table.concat(lists.map(all_commands(), function(one)
+    return ("[`%s`](#%s)"):format(one.title, anchor_of(one.title))
+  end), ", ")
 end
 
 --- A section for each command, and one for the options of a run.
@@ -85,15 +115,15 @@ function options.reference()
       anchors[row(option)] = OF_RUN
     end
   end
-  for _, name in ipairs(commands.names) do
-    local command = assert(commands.find(name))
-    lines[#lines + 1] = ("\n## %s\n\n```text"):format(name)
+  for _, one in ipairs(all_commands()) do
+    local command = one.command
+    lines[#lines + 1] = ("\n## %s\n\n```text"):format(one.title)
     for _, form in ipairs(command.usage) do
-      lines[#lines + 1] = ("./sim %s %s"):format(name, form)
+      lines[#lines + 1] = ("%s %s"):format(one.typed, form)
     end
     lines[#lines + 1] = "```"
-    lines[#lines + 1] = "\n" .. escaped(command.about[1]) -- `help` has the other paragraphs
-    add_own_options(lines, command, anchors)
+    lines[#lines + 1] = ("\n%s."):format(escaped((command.summary:gsub("^%l", string.upper))))
+    add_own_options(lines, command, one.title, anchors)
   end
   lines[#lines + 1] = "\n## Options of a run"
   add_options(lines, of_run)
