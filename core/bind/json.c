@@ -1,8 +1,11 @@
 /*** JSON, encoded and decoded as in messages.
  *
  *     local json = require "hearsay.json"
+ *     local node = require "hearsay"
  *
- *     json.encode({ msgs = {}, keys = json.array() })  -- {"msgs":{},"keys":[]}
+ *     node.on("empty", function()
+ *       return { type = "empty_ok", object = {}, list = json.array(), nothing = json.null }
+ *     end)
  *
  * The host encodes and decodes message bodies itself. Scripts need this module for `null`, for
  * empty arrays, and for text of their own. Integers have 64 bits, and floats stay floats. A decoded
@@ -22,7 +25,8 @@ static bool check_flag(lua_State *L, const char *where, int argument)
   return lua_toboolean(L, argument);
 }
 
-/*** Encodes a value. A table with the elements 1 to n becomes an array, any other table an object.
+/*** Encodes a value. A table with the elements 1 to n becomes an array, and a table whose keys are
+ * strings becomes an object. Any other table, such as `{ [5] = true }`, raises an error.
  * An empty table becomes `{}`, unless it comes from json.array or from a decoded array.
  * @param value
  * @tparam[opt=false] boolean canonical sort the keys of objects

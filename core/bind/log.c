@@ -2,10 +2,14 @@
  * memory, or in a file of the node.
  *
  *     local log = require "hearsay.log"
+ *     local node = require "hearsay"
  *
  *     local logs = log.new()
- *     local offset = logs:append("k1", 17)                -- 0
- *     return { type = "poll_ok", msgs = { k1 = logs:read("k1", 0, 100) } }
+ *
+ *     node.on("append", { key = "string", value = "any" }, function(msg)
+ *       local offset = logs:append(msg.body.key, msg.body.value)
+ *       return { type = "append_ok", entries = logs:read(msg.body.key, offset) }
+ *     end)
  *
  * Entries are stored as JSON text, so reading them into a message only copies bytes. `#logs` is the
  * number of entries of all keys. Cost: append is O(1). In memory an entry takes its text and 17

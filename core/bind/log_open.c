@@ -145,12 +145,9 @@ static int check_gate_option(lua_State *L)
  * can keep an entry without the change of a kept object that belongs to it, and no error undoes an
  * entry. If a handler changes both, use `durable.keep(name, log.new())` instead.
  *
- * Changes are written at once. The node's *output gate* then holds back all its messages, including
- * replies, until the changes before them are synced. So a kill never undoes a change that anybody
- * has heard of. Changes that no message follows are synced within a quarter of a second, and when the
- * node's input ends. While a sync fails, only errors leave the node: other replies become error 13,
- * and other messages are dropped. If the disk fills up, clients' changes get error 11 before that
- * happens, and reads go on.
+ * Changes are written at once, and later messages wait until they are synced: see
+ * `./sim help nodes#commits-and-the-output-gate`. Changes that no message follows are synced within
+ * a quarter of a second, and when the node's input ends.
  *
  * A log in an older format is converted. If a crash has torn the last write, its bytes move to
  * `<name>+cut1`, `<name>+cut2` and so on, and the node's log says so. You may delete those files.
@@ -164,8 +161,8 @@ static int check_gate_option(lua_State *L)
  * @treturn[2] nil
  * @treturn[2] string the reason: there is no folder, it cannot be written, it is in use, it is
  *   damaged or cut, or it has a newer version. The file is then unchanged
- * @treturn[2] string if the reason advises a backup or salvage: the damage alone, for callers with
- *   another remedy
+ * @treturn[2] string only for a damaged file: a description of the damage, without the advice to
+ *   restore or salvage the file that the reason has
  * @raise before init, and outside of a node */
 static int open_logs(lua_State *L)
 {

@@ -1,7 +1,13 @@
 --- Membership by HyParView: each node knows a few neighbours, and replaces those that fail.
 --
+--     local gossip = require "hearsay.gossip"
+--     local membership = require "hearsay.membership"
+--     local node = require "hearsay"
+--
 --     local view = membership.start { active = 5 }
 --     view:serve(gossip.start { policy = "batch" })
+--
+--     node.on("view", function() return { type = "view_ok", ids = view.neighbours } end)
 --
 -- In a large cluster, a node cannot afford to monitor all other nodes, but gossip needs a graph
 -- that stays connected when nodes fail. So each node keeps two partial views of the cluster. The

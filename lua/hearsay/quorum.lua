@@ -1,9 +1,15 @@
 --- Asks several nodes at once, and returns when enough have answered.
 --
---     local replies, err = quorum.ask(node.ids, { type = "get", key = key })
---     if not replies then
---       return nil, err
---     end
+--     local node = require "hearsay"
+--     local quorum = require "hearsay.quorum"
+--
+--     node.on("ping", function() return { type = "ping_ok" } end)
+--
+--     node.on("check", function()
+--       local replies, err = quorum.ask(node.ids, { type = "ping" })
+--       if not replies then return nil, err end
+--       return { type = "check_ok", count = #replies }
+--     end)
 -- @module hearsay.quorum
 
 local copies = require "hearsay.internal.copies"

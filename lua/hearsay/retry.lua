@@ -1,7 +1,16 @@
 --- Retries: pauses that grow up to a cap, a loop with a deadline, and a circuit breaker.
 --
---     local pauses = retry.backoff { first = 0.1, cap = 1, random = node.random }
---     while not node.rpc(dest, body, 0.5) do node.sleep(pauses:next()) end
+--     local node = require "hearsay"
+--     local retry = require "hearsay.retry"
+--
+--     node.on("stamp", function()
+--       local pauses = retry.backoff { first = 0.1, cap = 1, random = node.random }
+--       while true do
+--         local reply = node.rpc("lin-tso", { type = "ts" }, 0.5)
+--         if reply then return { type = "stamp_ok", ts = reply.ts } end
+--         node.sleep(pauses:next())
+--       end
+--     end)
 --
 -- The cap keeps the pauses short in a long partition, so that nodes talk again soon after it has
 -- healed. Pauses have jitter only if you pass `random`.
@@ -84,15 +93,14 @@ end
 -- `err.definite`. For a read, or another idempotent request, return true.
 -- @tparam function fn gets the number of the attempt, from 1; returns anything but nil on success,
 --   or nil and an error
--- @tparam[opt] table options
+-- @tparam table options needs `sleep` and `retryable`, unless `attempts` is 1
 -- @tparam[opt] integer options.attempts max calls; default 5, or no limit if there is a deadline
 -- @tparam[opt] number options.deadline seconds from now; needs `now`
 -- @tparam[opt] backoff|table options.backoff from retry.backoff, which is reset first; or its
 --   options
--- @tparam[opt] fun(seconds:number) options.sleep such as node.sleep; needed unless `attempts` is 1
+-- @tparam[opt] fun(seconds:number) options.sleep such as node.sleep
 -- @tparam[opt] fun():number options.now a clock in seconds, such as node.now
--- @tparam[opt] fun(err:any):boolean options.retryable whether to try again after an error; needed
---   unless `attempts` is 1
+-- @tparam[opt] fun(err:any):boolean options.retryable whether to try again after an error
 -- @return the results of `fn`; or nil, the last error and the number of calls
 -- @raise on invalid options
 function retry.call(fn, options)

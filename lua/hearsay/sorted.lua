@@ -1,10 +1,11 @@
 --- The keys of a table in a fixed order.
 --
+--     local node = require "hearsay"
 --     local sorted = require "hearsay.sorted"
 --
---     for _, key in ipairs(sorted.keys(offsets)) do
---       node.send(owner[key], { type = "commit", key = key, offset = offsets[key] })
---     end
+--     local stock = { pears = 3, apples = 5 }
+--
+--     node.on("list", function() return { type = "list_ok", items = sorted.keys(stock) } end)
 --
 -- `pairs()` has no fixed order. Use this where the order shows, as in messages, so that the same
 -- seed gives the same run.

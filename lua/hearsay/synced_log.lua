@@ -1,5 +1,8 @@
 --- Logs whose readers see only what is on disk, so that a crash never loses data that was read.
 --
+--     local node = require "hearsay"
+--     local synced_log = require "hearsay.synced_log"
+--
 --     local logs = synced_log.new { name = "events" }
 --
 --     node.on("record", { event = "any" }, function(msg)

@@ -1,12 +1,11 @@
---- A simulated cluster for tests of your own script: start nodes in virtual time, send them
--- requests, cut the network, drop or hold messages, kill nodes, deploy another script, let time
--- pass, and look at the messages.
+--- A simulated cluster for tests of your own script. A test starts nodes in virtual time, sends
+-- them requests, injects faults, and looks at their messages.
 --
 --     local testing = require "hearsay.testing"
 --
 --     describe("my broadcast", function()
 --       it("reaches everybody within a second", function()
---         local nodes = testing.start("broadcast.lua", { nodes = 5, latency = 100 })
+--         local nodes = testing.start("challenges/broadcast_3c.lua", { nodes = 5, latency = 100 })
 --         nodes:ask("n0", { type = "broadcast", message = 7 })
 --         nodes:eventually(1, function()
 --           local reply = nodes:ask("n4", { type = "read" })
@@ -16,9 +15,8 @@
 --     end)
 --
 -- Run it with `./sim test my_spec.lua`. Nothing here waits for real time, and
--- the same seed gives the same run. Functions raise if the cluster itself fails. They also raise if
--- a node breaks a fact, has an error in a handler or timer, refuses a message of another node,
--- answers a request twice, or sends a service a request that it lacks, unless `strict` is false.
+-- the same seed gives the same run. Functions raise if the cluster itself fails, or if a node makes
+-- one of the mistakes that the option `strict` lists.
 -- @module hearsay.testing
 
 local c_module = require "sim.program.c_module"

@@ -1,10 +1,17 @@
---- Runs transactions, which are lists of operations. A handler runs one like this:
+--- Runs transactions, which are lists of operations.
 --
---     local done, writes = txn.run(msg.body.txn, function(key) return state[key] end)
---     for _, write in ipairs(writes) do
---       state[write[1]] = write[2]
---     end
---     return { type = "txn_ok", txn = done }
+--     local node = require "hearsay"
+--     local txn = require "hearsay.txn"
+--
+--     local state = {}
+--
+--     node.on("txn", function(msg) -- test it with -w txn-rw-register --node-count 1
+--       local done, writes = txn.run(msg.body.txn, function(key) return state[key] end)
+--       for _, write in ipairs(writes) do
+--         state[write[1]] = write[2]
+--       end
+--       return { type = "txn_ok", txn = done }
+--     end)
 --
 -- The operations are:
 --

@@ -16,31 +16,18 @@
 ---    end)
 ---
 ---Each message has its own coroutine, so one handler can wait in `node.rpc` or `node.sleep` while
----others run. Times are in seconds. Wrong arguments raise an error; failures that the network can
----cause return `nil, err`.
----
----core/bind/core.c implements the functions. lua/hearsay/init.lua adds checks of fields and
----parameters.
+---others run.
 ---@class hearsay
----@field has_disk boolean whether the node's files survive a restart: under `hearsay live node`, with `--data`, and in a simulation with `--disk`. Any script takes the argument `durable=false` or `durable=true`, which sets this field. It is the default of `durable` in the library
----@field has_folder boolean the same, whatever that argument says
+---@field has_disk boolean whether the library stores the node's data, and so the default of its options `durable`. It equals `has_folder`, unless the script gets the argument `durable=false` or `durable=true`
+---@field has_folder boolean whether the node has files that survive a restart: under `hearsay live node`, with `--data`, and in a simulation with `--disk`
 ---@field is_checked boolean whether a simulator checks node.claim and its relatives. Test it to skip arguments that are costly to compute
 ---@field id string the id of this node
 ---@field ids string[] the ids of all nodes
 ---@field peers string[] the ids of the other nodes
 local node = {}
 
----Registers the handler of a message type.
----
----If the handler of a request fails by a bug, a limit or a refusal of the library, its changes to
----the objects of `durable.keep` since its last wait are undone. Your own tables do not go back. A
----failed `assert` is a bug. An error that you return, or raise with `error`, keeps the changes.
----
----Nothing is undone once the handler has sent a message, started or cancelled a task or a timer,
----merged a state into a map, or changed an object that is not kept; nor if the script keeps an
----object of its own class. The client then gets error 13, the log names the lines of the change and
----of the error, and a test fails. The same goes for a refusal after a change and a wait, and for
----any failure after a change and a `node.rpc`.
+---Registers the handler of a message type. If a handler fails, its changes to kept objects are
+---undone: see `hearsay help nodes#when-a-handler-fails`.
 ---
 ---Raises on a second handler for a type. If the library uses the type, such as "batch", it sends
 ---"hearsay.batch" instead
@@ -52,14 +39,7 @@ function node.on(message_type, fields, fn) end
 
 ---Registers a function that runs when the node gets `init` and knows its id. These functions run
 ---in the order of the calls, each until it returns or waits. Then the node answers `init`.
----
----Clients' requests wait until all the functions have returned, so a function can load the node's
----state from elsewhere. A request that has waited for 3 s gets error 11, so give an endless loop to
----`node.spawn`. Timers and the messages of other nodes wait only while a function lacks an answer
----from a service such as lin-kv: until 3 s after its last request has timed out, and not once it
----has had answers for 3 s. `topology` and spawned functions never wait. If a function raises an
----error or returns `nil, err`, even after a wait, the node answers everything with error 11 until
----it restarts, and is not healthy.
+---Clients' requests wait until all the functions have returned: see `hearsay help nodes#the-start`.
 ---@param fn function
 function node.on_init(fn) end
 
@@ -103,8 +83,8 @@ function node.log(format, ...) end
 ---
 ---    node.set_serving(false, "the index is being rebuilt")
 ---@param is_serving boolean
----@param why? string it does not serve
----@param part? string (default "script") who says so. The node serves while all its parts do
+---@param why? string the reason that the status shows
+---@param part? string (default "script") a name for the part of the script that makes the call. The node is unavailable as long as any part has said so
 function node.set_serving(is_serving, why, part) end
 
 ---Random numbers, as math.random. In the simulator the same seed gives the same numbers.
@@ -120,7 +100,7 @@ function node.random(m, n) end
 ---
 ---Then run, for example:
 ---
----    hearsay compare --bin "hearsay node mine.lua window=0.1" --bin "hearsay node mine.lua window=1"
+---    hearsay compare mine.lua window=0.1,1
 ---
 ---Raises on a name that is not in the table, and on a value of another type
 ---@param defaults table name to a number, string or boolean; to a list of the allowed ones, the default first; or to a function or another table, which an argument replaces by a string

@@ -157,10 +157,31 @@ local function is_public(module, item)
   return module.name ~= "hearsay.world" or WORLD_METHODS[item.name]
 end
 
+-- Only Hearsay itself calls these functions, and only its own workloads need these fields. So they
+-- are in the editor's types and in their source files, but not in the reference.
+local FOR_HEARSAY = {}
+for name in ([[hub.times hub.start_without_star mesh:change testing.load
+  workload.new_work workload.checks_probes workload.before_final workload.is_about workload.words
+  workload.defects workload.has_too_little workload.excuse workload.symptoms workload.has_topology
+  workload.is_generated workload.is_vague workload.is_patient workload.at_random
+  workload.is_fallback operation_type.misfit operation_type.marks operation_type.message
+  operation_type.is_local op.planned]]):gmatch("%S+") do
+  FOR_HEARSAY[name] = true
+end
+
 -- The page of hearsay.gossip describes `spread:add` for all policies.
 local function is_shown(module, item)
   return is_public(module, item)
     and not (module.name:find("^hearsay%.gossip%.") and item.name == "add" and #item.params == 1)
+    and not (item.kind == "function" and FOR_HEARSAY[page.name_of(module, item)])
+end
+
+-- Returns an item with only the fields that the reference shows.
+local function with_shown_fields(item)
+  local fields = lists.filter(item.fields, function(field)
+    return not FOR_HEARSAY[("%s.%s"):format(item.name, field.name)]
+  end)
+  return setmetatable({ fields = fields }, { __index = item })
 end
 
 -- Returns the groups with only the modules and the items that the reference shows.
@@ -168,8 +189,8 @@ local function for_reference(groups)
   return lists.map(groups, function(group)
     local shown = lists.filter(group.modules, function(one) return one.name ~= WITHOUT_PAGE end)
     return { title = group.title, modules = lists.map(shown, function(module)
-      return { name = module.name, text = module.text,
-        items = lists.filter(module.items, function(item) return is_shown(module, item) end) }
+      local items = lists.filter(module.items, function(item) return is_shown(module, item) end)
+      return { name = module.name, text = module.text, items = lists.map(items, with_shown_fields) }
     end) }
   end)
 end

@@ -6,6 +6,8 @@ local types = require "docs.types"
 
 local page = {}
 
+local IMPLIED_TYPES = { fn = "function", id = "string", name = "string", path = "string" }
+
 -- The prefix of a function or method: node, lamport, store.
 local function subject(module, class)
   if class then
@@ -83,6 +85,18 @@ local function write_returns(item, out)
   end
 end
 
+-- Whether the list of a function's parameters would only repeat its heading, because it has no
+-- description and no type but the one that the name implies.
+local function has_obvious_params(item)
+  for _, param in ipairs(item.params) do
+    local kind = types.plain(param.type)
+    if param.text ~= "" or param.default or kind ~= "any" and kind ~= IMPLIED_TYPES[param.name] then
+      return false
+    end
+  end
+  return true
+end
+
 local function write_item(module, item, out)
   if item.kind == "table" then
     out[#out + 1] = ("## %s\n\n%s\n"):format(item.name, item.text)
@@ -100,7 +114,9 @@ local function write_item(module, item, out)
     local is_called = item.kind == "function" or item.params[1]
     out[#out + 1] = ("## %s%s\n\n%s\n"):format(page.name_of(module, item),
       is_called and arguments(item) or "", item.text)
-    write_params(item.params, out, "")
+    if not has_obvious_params(item) then
+      write_params(item.params, out, "")
+    end
     write_returns(item, out)
     if item.raise then
       out[#out + 1] = indent("- raises " .. item.raise)
@@ -124,12 +140,15 @@ local INTRODUCTION = "# API reference\n\n" .. GENERATED .. "\n\n" .. [[
 Four modules are enough for the challenges: [hearsay](api/hearsay.md) for messages and timers,
 [seen](api/hearsay.seen.md) for a set of values, [log](api/hearsay.log.md) for logs, and
 [kv](api/hearsay.kv.md) for Maelstrom's key-value services. The others save you work.
-`hearsay help MODULE` prints a module's page. Its source file has the design, and the paper that it
-follows.
+`hearsay help NAME` prints a module's page or a function's entry. A module's source file has the
+design, and the paper that it follows.
 
-The examples assume `local node = require "hearsay"`, and each other module under the last part of
-its name. Times are in seconds, and arguments in brackets are optional. A wrong argument raises an
-error. A failure of the network or the disk returns `nil` and an error.
+The first example of a module for nodes is a whole script. If `hearsay test` knows no workload for
+it, write one with `hearsay new workload`. The pages of policies show only the line to change in
+[the example of gossip](api/hearsay.gossip.md). Later examples leave out their `require` lines.
+
+Times are in seconds, and arguments in brackets are optional. A wrong argument raises an error. A
+failure of the network or the disk returns `nil` and an error.
 
 The simulator also raises an error for an argument too many, which a real node ignores.
 A number after another argument passes, since it is usually a second result, as of `gsub`.

@@ -1,8 +1,17 @@
 --- Conflict-free replicated data types (CRDTs): data that each node changes on its own, and that is
 -- equal everywhere once all nodes have heard of all changes.
 --
+--     local durable = require "hearsay.durable"
+--     local g_counter = require "hearsay.crdt.g_counter"
+--     local node = require "hearsay"
+--
 --     local likes = durable.keep("likes", g_counter.new()) -- stores it
 --     require("hearsay.crdt.gossip").start(likes)          -- shares it
+--
+--     node.on("like", function()
+--       likes:add(1)
+--       return { type = "like_ok" }
+--     end)
 --
 -- The types are:
 --
@@ -30,12 +39,14 @@
 -- other object may use that name, and it must be new after a restart, unless hearsay.durable stores
 -- the object. After init, a change takes no name.
 --
--- Each replica that changed a counter, an or_set or a map leaves its name and one number in the
--- state. A new object that has merged all changes of an earlier object of this node continues that
--- object's name, so loading a state, changing it and storing it again does not make it grow. That
--- also holds for the retries of `kv:update`, but your own retry of a failed cas adds a name. An
--- object that was changed while still empty adds its name to each state that merges it. So call
--- `total:add(n)` for each request, instead of merging a new counter into `total`.
+-- The state of a counter, an or_set or a map has a name and a number for each replica that has
+-- changed it, so each new object can make the state larger. Therefore call `total:add(n)` for each
+-- request, instead of changing a new counter and merging that into `total`.
+--
+-- You can still load a state into a new object, change it, and store it again, also in the retries
+-- of `kv:update`. If a new object has merged all changes of an earlier object of this node, it
+-- takes over that object's name, so the state does not grow. Only your own retry of a failed cas
+-- adds a name.
 --
 -- `on_change(fn)` calls a function after each change of the value, by this node or another. A merge
 -- or a write that leaves the value as it was calls nothing, and one merge may bring several changes

@@ -306,9 +306,8 @@ function Map:put(key, value, options)
     { kind = VALUE, texts = { text }, ms = ms, time = time })
 end
 
---- Adds to a counter, which begins at 0. Each incarnation of a node adds to its own subtotal,
---- called its share, and the counter's value is the sum of all shares. Raises error 14 (abort) if
---- the counter would leave the range of ±2^53.
+--- Adds to a counter, which begins at 0. Raises error 14 (abort) if the counter would leave the
+--- range of ±2^53.
 ---@param key string
 ---@param amount? integer (default 1) may be negative
 ---@param options? { ttl: number? } `ttl` is the seconds until the total that this node has added

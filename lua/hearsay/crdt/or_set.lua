@@ -1,6 +1,10 @@
 --- A set with add and remove, in which an add wins over a concurrent remove. hearsay.crdt describes
 -- what all types have in common.
 --
+--     local durable = require "hearsay.durable"
+--     local node = require "hearsay"
+--     local or_set = require "hearsay.crdt.or_set"
+--
 --     local cart = durable.keep("cart", or_set.new())
 --     require("hearsay.crdt.gossip").start(cart)
 --

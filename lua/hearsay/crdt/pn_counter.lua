@@ -1,5 +1,9 @@
 --- A counter that goes up and down. hearsay.crdt describes what all types have in common.
 --
+--     local durable = require "hearsay.durable"
+--     local node = require "hearsay"
+--     local pn_counter = require "hearsay.crdt.pn_counter"
+--
 --     local stock = durable.keep("stock", pn_counter.new())
 --     require("hearsay.crdt.gossip").start(stock)
 --

@@ -31,7 +31,8 @@
 -- has a tutorial.
 -- @module sim.workloads
 
---- A workload. It needs `operations` and `generator`.
+--- A workload. It needs `operations` and `generator`. Our own workloads have a few more fields,
+-- which `./sim help lua/sim/workloads/fields.lua` describes.
 -- @table workload
 -- @tfield table operations an `operation_type` for each name of an operation
 -- @tfield fun(opts:table,random:random):function generator returns a function that generates the

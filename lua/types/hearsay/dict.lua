@@ -4,6 +4,10 @@
 ---A plain map from strings to JSON values, which you can either store with `durable.keep`, or
 ---make the `state` of hearsay.raft. Both write it in the background, so it may be large.
 ---
+---    local dict = require "hearsay.dict"
+---    local durable = require "hearsay.durable"
+---    local node = require "hearsay"
+---
 ---    local stock = durable.keep("stock", dict.new())
 ---
 ---    node.on("deliver", { item = "string" }, function(msg)

@@ -16,7 +16,14 @@
 ---happen.
 ---
 ---    local errors = require "hearsay.errors"
----    return nil, errors.new("key_does_not_exist", "no key " .. key)
+---    local node = require "hearsay"
+---
+---    node.on("divide", { a = "number", b = "number" }, function(msg)
+---      if msg.body.b == 0 then
+---        return nil, errors.new("precondition_failed", "b must not be 0")
+---      end
+---      return { type = "divide_ok", value = msg.body.a / msg.body.b }
+---    end)
 ---
 ---Codes below 1000 are Maelstrom's (see its doc/protocol.md). Scripts define their own from 1000
 ---on.

@@ -3,23 +3,40 @@
 
 ---Flow control: decides how much data a node may send to a peer.
 ---
----    local peer, items = flow.new(), {}
+---    local flow = require "hearsay.flow"
+---    local node = require "hearsay"
 ---
----    local function send(id)
+---    local peer, items, got = flow.new(), {}, {}
+---
+---    local function send() -- to the first node
 ---      while peer.sent < #items and peer:room() > 0 do
 ---        local item, from = items[peer.sent + 1], peer.sent
 ---        local stamp = peer:record(from + 1, #item)
----        node.send(id, { type = "item", item = item, from = from, stamp = stamp })
+---        node.send(node.ids[1], { type = "item", item = item, from = from, stamp = stamp })
 ---      end
 ---    end
 ---
----    node.on("ack", function(msg)
----      peer:confirm(msg.body.got, msg.body.stamp)
----      send(msg.src)
+---    node.on("push", { item = "string" }, function(msg)
+---      table.insert(items, msg.body.item)
+---      send()
+---      return { type = "push_ok" }
 ---    end)
 ---
----    node.every(1, function()
----      if peer:is_silent() then node.send("n1", { type = "probe", stamp = peer:stamp() }) end
+---    node.on("item", function(msg)
+---      local count = got[msg.src] or 0
+---      got[msg.src] = msg.body.from == count and count + 1 or count
+---      node.send(msg.src, { type = "ack", got = got[msg.src], stamp = msg.body.stamp })
+---    end)
+---
+---    node.on("ack", function(msg)
+---      peer:confirm(msg.body.got, msg.body.stamp)
+---      send()
+---    end)
+---
+---    node.every(1, function() -- a probe
+---      if peer:is_silent() then
+---        node.send(node.ids[1], { type = "item", stamp = peer:stamp() })
+---      end
 ---    end)
 ---
 ---A node that sends faster than the network can carry builds up a queue, which delays all its

@@ -13,17 +13,17 @@
 ---
 ---A script names its policy in a table, so you can try another by editing one line:
 ---
----    local node = require "hearsay"
 ---    local gossip = require "hearsay.gossip"
+---    local node = require "hearsay"
+---
 ---    local spread = gossip.start { policy = "hub", window = 0.3 }
 ---
 ---    node.on("broadcast", function(msg)
 ---      spread:add(msg.body.message)
 ---      return { type = "broadcast_ok" }
 ---    end)
----    node.on("read", function()
----      return { type = "read_ok", messages = spread.values }
----    end)
+---    node.on("read", function() return { type = "read_ok", messages = spread.values } end)
+---    node.on("topology", function() return { type = "topology_ok" } end)
 ---
 ---The policies, for n nodes; a hop is the time that a message takes:
 ---

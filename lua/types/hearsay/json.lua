@@ -4,8 +4,11 @@
 ---JSON, encoded and decoded as in messages.
 ---
 ---    local json = require "hearsay.json"
+---    local node = require "hearsay"
 ---
----    json.encode({ msgs = {}, keys = json.array() })  -- {"msgs":{},"keys":[]}
+---    node.on("empty", function()
+---      return { type = "empty_ok", object = {}, list = json.array(), nothing = json.null }
+---    end)
 ---
 ---The host encodes and decodes message bodies itself. Scripts need this module for `null`, for
 ---empty arrays, and for text of their own. Integers have 64 bits, and floats stay floats. A decoded
@@ -15,7 +18,8 @@
 ---@field null userdata equal only to itself
 local json = {}
 
----Encodes a value. A table with the elements 1 to n becomes an array, any other table an object.
+---Encodes a value. A table with the elements 1 to n becomes an array, and a table whose keys are
+---strings becomes an object. Any other table, such as `{ [5] = true }`, raises an error.
 ---An empty table becomes `{}`, unless it comes from json.array or from a decoded array.
 ---
 ---Raises if JSON has no such value; the message contains the path to it

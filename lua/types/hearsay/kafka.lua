@@ -3,8 +3,11 @@
 
 ---The requests of a kafka-like log. This module checks them; the script answers them.
 ---
+---    local kafka = require "hearsay.kafka"
+---    local synced_log = require "hearsay.synced_log"
+---
 ---    local logs = synced_log.new { name = "kafka" }
----    kafka.serve {
+---    kafka.serve { -- test it with --node-count 1
 ---      send = function(key, message) return logs:append(key, message) end,
 ---      poll = function(key, from) return logs:read(key, from, 100) end,
 ---      commit = function(key, offset) logs:commit(key, offset) end,

@@ -4,8 +4,12 @@
 ---Maelstrom's key-value stores: lin-kv, seq-kv and lww-kv.
 ---
 ---    local kv = require "hearsay.kv"
+---    local node = require "hearsay"
 ---
----    local n = kv.lin:update("visits", function(visits) return visits + 1 end, 0)
+---    node.on("visit", function()
+---      local n, err = kv.lin:update("visits", function(visits) return visits + 1 end, 0)
+---      return n and { type = "visit_ok", visits = n }, err
+---    end)
 ---
 ---Keys and values are any JSON values; null is `json.null`. Functions that fail
 ---return nil and an error of hearsay.errors; `err.definite` means that nothing was written. Each
@@ -17,9 +21,9 @@
 ---  lag behind. A read, a failed request, or a write that changes nothing may see any of the last
 ---  32 states that is not older than the one this node saw last. A write that changes something
 ---  brings the node to the newest state. `barrier` is such a write.
----- `kv.lww` is eventually consistent; the last write wins. It has two replicas with clocks of
----  their own. Reads may go back in time, a cas may succeed at both replicas, and an older write
----  may undo a confirmed one. Use it only for keys that a single node writes, again and again.
+---- `kv.lww` has two replicas that never converge, and a random one answers each request. So a read
+---  may miss a write, and a cas may succeed at both replicas. Use it only for values that never
+---  change, and repeat a read until it finds the value.
 ---
 ---**After a time-out nobody knows whether the request was done**, or will be done later. `update`
 ---repeats reads, but not a cas that timed out, because the change could be made twice. `ensure`

@@ -5,10 +5,14 @@
 ---memory, or in a file of the node.
 ---
 ---    local log = require "hearsay.log"
+---    local node = require "hearsay"
 ---
 ---    local logs = log.new()
----    local offset = logs:append("k1", 17)                -- 0
----    return { type = "poll_ok", msgs = { k1 = logs:read("k1", 0, 100) } }
+---
+---    node.on("append", { key = "string", value = "any" }, function(msg)
+---      local offset = logs:append(msg.body.key, msg.body.value)
+---      return { type = "append_ok", entries = logs:read(msg.body.key, offset) }
+---    end)
 ---
 ---Entries are stored as JSON text, so reading them into a message only copies bytes. `#logs` is the
 ---number of entries of all keys. Cost: append is O(1). In memory an entry takes its text and 17
@@ -31,12 +35,9 @@ function log.new() end
 ---can keep an entry without the change of a kept object that belongs to it, and no error undoes an
 ---entry. If a handler changes both, use `durable.keep(name, log.new())` instead.
 ---
----Changes are written at once. The node's *output gate* then holds back all its messages, including
----replies, until the changes before them are synced. So a kill never undoes a change that anybody
----has heard of. Changes that no message follows are synced within a quarter of a second, and when the
----node's input ends. While a sync fails, only errors leave the node: other replies become error 13,
----and other messages are dropped. If the disk fills up, clients' changes get error 11 before that
----happens, and reads go on.
+---Changes are written at once, and later messages wait until they are synced: see
+---`hearsay help nodes#commits-and-the-output-gate`. Changes that no message follows are synced within
+---a quarter of a second, and when the node's input ends.
 ---
 ---A log in an older format is converted. If a crash has torn the last write, its bytes move to
 ---`<name>+cut1`, `<name>+cut2` and so on, and the node's log says so. You may delete those files.
@@ -48,7 +49,7 @@ function log.new() end
 ---@param options? hearsay.log.open.options
 ---@return hearsay.log.log|nil
 ---@return string|nil # the reason: there is no folder, it cannot be written, it is in use, it is damaged or cut, or it has a newer version. The file is then unchanged
----@return string|nil # if the reason advises a backup or salvage: the damage alone, for callers with another remedy
+---@return string|nil # only for a damaged file: a description of the damage, without the advice to restore or salvage the file that the reason has
 function log.open(name, options) end
 
 ---@class hearsay.log.log

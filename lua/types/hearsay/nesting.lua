@@ -3,6 +3,9 @@
 
 ---Refuses a client's value that the node cannot keep or pass on.
 ---
+---    local nesting = require "hearsay.nesting"
+---    local node = require "hearsay"
+---
 ---    local notes = {}
 ---
 ---    node.on("note", { note = "any" }, function(msg)

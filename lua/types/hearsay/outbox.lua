@@ -3,11 +3,18 @@
 
 ---Sends entries to all other nodes: each entry once, in order, in few messages.
 ---
+---    local node = require "hearsay"
+---    local outbox = require "hearsay.outbox"
+---
 ---    local box = outbox.start {
 ---      name = "replicate", window = 0.1,
 ---      receive = function(src, entries) node.log("%d entries from %s", #entries, src) end,
 ---    }
----    box:add({ key = key, message = message })
+---
+---    node.on("publish", { entry = "any" }, function(msg)
+---      box:add(msg.body.entry)
+---      return { type = "publish_ok" }
+---    end)
 ---
 ---Once a window a node sends each peer the entries that are new for it. Every message also says how
 ---many of the peer's entries have arrived, so confirmations are free while both sides have news.

@@ -15,21 +15,15 @@
 ---      load = function(saved) values = saved end,
 ---    }
 ---
----    node.on("write", function(msg)
+---    node.on("put", { key = "string", value = "any" }, function(msg)
 ---      nesting.check(msg.body.value) -- with a full memory, refuses even a small value
----      local result, err = group:change({ tostring(msg.body.key), msg.body.value })
----      if not result then
----        return nil, err
----      end
----      return { type = "write_ok" }
+---      local ok, err = group:change({ msg.body.key, msg.body.value })
+---      return ok and { type = "put_ok" }, err
 ---    end)
 ---
----    node.on("read", function(msg)
+---    node.on("get", { key = "string" }, function(msg)
 ---      local ok, err = group:read() -- now `values` has every change that was answered before
----      if not ok then
----        return nil, err
----      end
----      return { type = "read_ok", value = values[tostring(msg.body.key)] }
+---      return ok and { type = "get_ok", value = values[msg.body.key] }, err
 ---    end)
 ---
 ---The nodes form a group, and elect a leader. Any node accepts changes and reads, and forwards them
@@ -77,7 +71,7 @@ local raft = {}
 ---It publishes its role, term, commit index and its followers' lag as metrics.
 ---
 ---Raises on invalid options
----@param options hearsay.raft.start.options
+---@param options hearsay.raft.start.options needs `apply`, and either `state` or both `save` and `load`
 ---@return hearsay.raft.Server
 function raft.start(options) end
 

@@ -3,8 +3,17 @@
 
 ---Retries: pauses that grow up to a cap, a loop with a deadline, and a circuit breaker.
 ---
----    local pauses = retry.backoff { first = 0.1, cap = 1, random = node.random }
----    while not node.rpc(dest, body, 0.5) do node.sleep(pauses:next()) end
+---    local node = require "hearsay"
+---    local retry = require "hearsay.retry"
+---
+---    node.on("stamp", function()
+---      local pauses = retry.backoff { first = 0.1, cap = 1, random = node.random }
+---      while true do
+---        local reply = node.rpc("lin-tso", { type = "ts" }, 0.5)
+---        if reply then return { type = "stamp_ok", ts = reply.ts } end
+---        node.sleep(pauses:next())
+---      end
+---    end)
 ---
 ---The cap keeps the pauses short in a long partition, so that nodes talk again soon after it has
 ---healed. Pauses have jitter only if you pass `random`.
@@ -32,9 +41,9 @@ function retry.backoff(options) end
 ---@field attempts? integer max calls; default 5, or no limit if there is a deadline
 ---@field deadline? number seconds from now; needs `now`
 ---@field backoff? hearsay.retry.Backoff|table from retry.backoff, which is reset first; or its options
----@field sleep? fun(seconds:number) such as node.sleep; needed unless `attempts` is 1
+---@field sleep? fun(seconds:number) such as node.sleep
 ---@field now? fun():number a clock in seconds, such as node.now
----@field retryable? fun(err:any):boolean whether to try again after an error; needed unless `attempts` is 1
+---@field retryable? fun(err:any):boolean whether to try again after an error
 
 ---Calls a function until it succeeds. It stops after `attempts` calls, at an error that is not
 ---retryable, and when the next pause would not end before the deadline.
@@ -45,7 +54,7 @@ function retry.backoff(options) end
 ---
 ---Raises on invalid options
 ---@param fn function gets the number of the attempt, from 1; returns anything but nil on success, or nil and an error
----@param options? hearsay.retry.call.options
+---@param options hearsay.retry.call.options needs `sleep` and `retryable`, unless `attempts` is 1
 ---@return any # the results of `fn`; or nil, the last error and the number of calls
 function retry.call(fn, options) end
 

@@ -3,9 +3,17 @@
 
 ---Runs a function when a block exits, even if an error or a resource limit aborts the block.
 ---
----    local _ <close> = scope.on_exit(function() is_busy = false end)
----    is_busy = true
----    send_all() -- may raise
+---    local node = require "hearsay"
+---    local scope = require "hearsay.scope"
+---
+---    local running = 0
+---
+---    node.on("work", function()
+---      local _ <close> = scope.on_exit(function() running = running - 1 end)
+---      running = running + 1
+---      node.sleep(0.1) -- may raise
+---      return { type = "work_ok", running = running }
+---    end)
 ---
 ---Use it to reset any flag that other handlers wait for. Otherwise one error leaves the flag set,
 ---and blocks them forever. If the flag is really a lock, use hearsay.tasks.

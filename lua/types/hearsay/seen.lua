@@ -3,11 +3,15 @@
 
 ---A set of JSON values that remembers the order in which they came. It only grows.
 ---
+---    local node = require "hearsay"
 ---    local seen = require "hearsay.seen"
 ---
 ---    local values = seen.new()
----    local is_new = values:add(msg.body.message)
----    return { type = "read_ok", messages = values } -- in a body, a set is an array
+---
+---    node.on("note", { note = "any" }, function(msg)
+---      local is_new = values:add(msg.body.note)
+---      return { type = "note_ok", is_new = is_new, notes = values } -- a set is sent as an array
+---    end)
 ---
 ---The set stores its values as JSON text, so putting it into a message only copies bytes. As in
 ---JSON, 1, 1.0 and "1" are three values, and two objects are equal if they have the same keys and

@@ -3,8 +3,13 @@
 
 ---SWIM: a failure detector whose load on a node does not depend on the size of the cluster.
 ---
+---    local node = require "hearsay"
+---    local swim = require "hearsay.swim"
+---
 ---    local detector = swim.start { period = 1, suspicion = 5 }
 ---    detector:on_change(function(id, state) node.log("%s is %s", id, state) end)
+---
+---    node.on("alive", function() return { type = "alive_ok", ids = detector:all("alive") } end)
 ---
 ---If every node sent heartbeats to every other node, its load would grow with the cluster. In SWIM,
 ---a node pings just one peer per period, and goes through its peers in a random order. If no ack

@@ -3,7 +3,12 @@
 
 ---Topologies: which nodes are neighbours.
 ---
----    local neighbours = topology.star(node.ids)[node.id]
+---    local node = require "hearsay"
+---    local topology = require "hearsay.topology"
+---
+---    node.on("neighbours", function()
+---      return { type = "neighbours_ok", ids = topology.star(node.ids)[node.id] }
+---    end)
 ---
 ---Each function takes a list of node ids and returns a table of id to the list of its neighbours,
 ---as in Maelstrom's topology message. Neighbours are in the order of the ids, so all nodes compute

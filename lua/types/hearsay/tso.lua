@@ -3,9 +3,13 @@
 
 ---Timestamps from the service lin-tso, which counts up from 0 and gives each number once.
 ---
+---    local node = require "hearsay"
 ---    local tso = require "hearsay.tso"
 ---
----    local ts, err = tso.next()
+---    node.on("generate", function()
+---      local ts, err = tso.next()
+---      return ts and { type = "generate_ok", id = ts }, err
+---    end)
 ---
 ---The service is linearizable: a timestamp is greater than all that any node had got before it was
 ---requested. Each costs two messages and a round trip, and there is none while the service cannot

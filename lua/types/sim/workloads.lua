@@ -1,7 +1,8 @@
 ---@meta sim.workloads
 -- Written by `make docs`.
 
----A workload. It needs `operations` and `generator`.
+---A workload. It needs `operations` and `generator`. Our own workloads have a few more fields,
+---which `hearsay help lua/sim/workloads/fields.lua` describes.
 ---@class sim.workloads.workload
 ---@field operations table an `operation_type` for each name of an operation
 ---@field generator fun(opts:table,random:hearsay.random.random):function returns a function that generates the next operation. That function gets the worker (`index`, `process`, `node`) and the time in microseconds. It returns an operation's name and value, or nil if the worker has nothing to do. The generator may return a second function, which gets each `op` when it has ended

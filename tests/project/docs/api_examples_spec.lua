@@ -163,7 +163,6 @@ describe("the reference", function()
       assert.equal("n0", assert(load(text .. "return id", "example", "t", names))())
     end,
     ["hearsay.testing"] = function(text)
-      sh:write("broadcast.lua", shell.read("challenges/broadcast_3c.lua"))
       local ran = sh:run(sh.root .. "/sim test " .. sh:write("my_spec.lua", text),
         { cwd = sh.folder })
       assert.equal(0, ran.status, ran.out .. ran.err)

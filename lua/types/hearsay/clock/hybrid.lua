@@ -3,10 +3,18 @@
 
 ---Hybrid logical clocks: Lamport clocks that stay close to real time.
 ---
+---    local hybrid = require "hearsay.clock.hybrid"
+---    local node = require "hearsay"
+---
 ---    local clock = hybrid.new { now = node.wall_time, max_drift = 0.5 }
 ---
----    local stamp = clock:stamp()                -- [microseconds, counter, id]
----    local ok, err = clock:receive(msg.body.stamp)
+---    node.on("event", { stamp = "array?" }, function(msg)
+---      if msg.body.stamp then
+---        local ok, err = clock:receive(msg.body.stamp)
+---        if not ok then return nil, err end
+---      end
+---      return { type = "event_ok", stamp = clock:stamp() } -- [microseconds, counter, id]
+---    end)
 ---
 ---If one event could have caused another, its stamp is smaller, whatever the physical clocks show.
 ---A stamp's microseconds are at least the time of this node's clock, and at most the time of the

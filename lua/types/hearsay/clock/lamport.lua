@@ -3,11 +3,15 @@
 
 ---Lamport clocks: numbers that grow along every chain of messages.
 ---
+---    local lamport = require "hearsay.clock.lamport"
+---    local node = require "hearsay"
+---
 ---    local clock = lamport.new()
 ---
----    clock:receive(msg.body.stamp)             -- later events here get greater stamps
----    local stamp = clock:stamp()               -- for an event here; goes into messages
----    lamport.compare(msg.body.stamp, stamp)    -- -1
+---    node.on("event", { time = "natural" }, function(msg)
+---      clock:receive(msg.body.time) -- later events here get greater stamps
+---      return { type = "event_ok", stamp = clock:stamp() }
+---    end)
 ---
 ---If one event could have caused another, its stamp is smaller. The reverse does not hold: either
 ---of two concurrent events may have the smaller stamp. Version vectors can detect concurrency.

@@ -3,11 +3,17 @@
 
 ---Version vectors, which count how many changes of each replica this node has seen.
 ---
+---    local node = require "hearsay"
+---    local version_vector = require "hearsay.clock.version_vector"
+---
 ---    local vector = version_vector.new()
 ---
----    vector:advance()                           -- something changed here
----    vector:compare(msg.body.version)           -- "before" if they have more than we have
----    vector:merge(msg.body.version)
+---    node.on("change", { version = "object" }, function(msg)
+---      local order = vector:compare(msg.body.version) -- "before" if they have more than we have
+---      vector:merge(msg.body.version)
+---      vector:advance()
+---      return { type = "change_ok", order = order, version = vector:state() }
+---    end)
 ---
 ---A vector has a count for each replica; a missing count is 0. One vector is before another if none
 ---of its counts is greater and at least one is smaller. If each vector has a count that is greater

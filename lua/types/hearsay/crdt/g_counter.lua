@@ -3,6 +3,10 @@
 
 ---A counter that only grows. hearsay.crdt describes what all types have in common.
 ---
+---    local durable = require "hearsay.durable"
+---    local g_counter = require "hearsay.crdt.g_counter"
+---    local node = require "hearsay"
+---
 ---    local visits = durable.keep("visits", g_counter.new())
 ---    require("hearsay.crdt.gossip").start(visits)
 ---

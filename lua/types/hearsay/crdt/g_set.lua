@@ -4,6 +4,10 @@
 ---A set to which elements are added and never removed. hearsay.crdt describes what all types have
 ---in common.
 ---
+---    local durable = require "hearsay.durable"
+---    local g_set = require "hearsay.crdt.g_set"
+---    local node = require "hearsay"
+---
 ---    local tags = durable.keep("tags", g_set.new())
 ---    require("hearsay.crdt.gossip").start(tags)
 ---

@@ -3,8 +3,17 @@
 
 ---Keeps a replicated data type equal on all nodes: once a window each node sends one message.
 ---
+---    local durable = require "hearsay.durable"
+---    local node = require "hearsay"
+---    local pn_counter = require "hearsay.crdt.pn_counter"
+---
 ---    local total = durable.keep("total", pn_counter.new())
 ---    require("hearsay.crdt.gossip").start(total, { window = 0.5 })
+---
+---    node.on("count", { delta = "integer" }, function(msg)
+---      total:add(msg.body.delta)
+---      return { type = "count_ok" }
+---    end)
 ---
 ---A change reaches everybody within about 2 log2(n) windows. A g_set sends only its new elements.
 ---Any other replica sends its state, and above 4 KiB only what the peer has not got before.

@@ -4,6 +4,10 @@
 ---A register that holds one value, where the last write wins. hearsay.crdt describes what all
 ---types have in common.
 ---
+---    local durable = require "hearsay.durable"
+---    local lww_register = require "hearsay.crdt.lww_register"
+---    local node = require "hearsay"
+---
 ---    local name = durable.keep("name", lww_register.new())
 ---    require("hearsay.crdt.gossip").start(name)
 ---
