@@ -41,13 +41,17 @@ end
 -- The text of `./sim help`, on a command, the files of a run, a topic of the manual or any words.
 local function help_on(topic, ...)
   local topics = require "sim.cli.topics"
+  local is_command = topic == "node" or commands.find(topic)
+  -- The first of several words may be a command by chance, as in "compare and swap".
+  local is_phrase = ... ~= nil and not (...):find("^%-")
   local text = topic == nil
     and help().overview() .. (commands.topics and "\n" .. topics.list() or "")
     or topic == "format" and help().format()
-    or (topic == "node" or commands.find(topic)) and help().command(topic)
+    or is_command and not is_phrase and help().command(topic)
     or topic == "live" and (live_help(...) or topics.show(topic))
     or ... == nil and topics.show(topic)
     or topics.look_up(table.concat({ topic, ... }, " "))
+    or is_command and help().command(topic)
     or topics.show(topic)
   if not text then
     local meant = command_line.nearest(topic,

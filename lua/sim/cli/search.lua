@@ -199,11 +199,12 @@ end
 --- Returns the sections that mention an option, in the order of the index. The option must match
 --- with its dashes, so --seed does not find the word "seed".
 ---@param option string
+---@param has_help boolean whether its own help is shown, which the page of commands only repeats
 ---@return sim.SearchResult[]
-function search.option(option)
+function search.option(option, has_help)
   local pattern, found = "%f[%w-]" .. option:gsub("%p", "%%%0") .. "%f[^%w-]", {}
   for _, section in ipairs(option:find("%w") and sections.all() or {}) do
-    local passage = section.page.topic ~= "commands" -- which only repeats the option's own help
+    local passage = not (has_help and section.page.topic == "commands")
       and lists.find(sections.passages(section), function(text) return text:find(pattern) end)
     if passage then
       table.insert(found, { section = section, passage = passage })

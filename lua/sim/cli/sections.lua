@@ -67,6 +67,16 @@ function sections.all()
   return all
 end
 
+--- Returns the sections of the pages of the API reference.
+---@return sim.Section[]
+function sections.of_reference()
+  local all = {}
+  for _, page in ipairs(manual.modules()) do
+    lists.append(all, of_page(page))
+  end
+  return all
+end
+
 --- Splits a section, without its subsections, into passages. Each paragraph, list item, table row
 --- and line of an example is one passage.
 ---@param section sim.Section

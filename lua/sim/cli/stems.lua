@@ -22,12 +22,14 @@ end
 
 local known = {} ---@type table<string, string> the stems so far, since most words recur
 
---- Returns the words of a text in lower case, in their order, without words such as "the".
+--- Returns the words of a text in lower case, in their order, without words such as "the". A "!"
+--- that stands alone is a word too, since it is the mark of a verdict.
 ---@param text string
 ---@return string[]
 function stems.words(text)
   local found = {}
-  for word in text:lower():gsub("'s%f[%W]", ""):gmatch("[%w\128-\255]+") do
+  local plain = text:lower():gsub("'s%f[%W]", ""):gsub("([^%s`])!+", "%1 ")
+  for word in plain:gmatch("[%w!\128-\255]+") do
     if not FILLERS[word] then
       table.insert(found, word)
     end

@@ -30,6 +30,10 @@ describe("the search of the manual", function()
     { "require", "nodes#require-other-libraries" },
     { "save to disk", "nodes#persist-data-on-disk" },
     { "exit code", "results#exit-status" },
+    { "what does ! mean", "results#marks" },
+    { "gossip interval", "gossip#gossip-policies" },
+    { "update to new version", "install#update-to-a-new-version" },
+    { "compare and swap", "messages#the-service-lin-kv" },
   }) do
     it(("leads from %q to %s"):format(case[1], case[2]), function()
       assert.equal(case[2], addresses(case[1])[1])
