@@ -62,7 +62,10 @@ describe("a backup", function()
       .. '{"object":"lin-kv","kind":"service","key":"' .. LONG_KEY .. '","value":["long"]}\n',
       data("lin-kv"))
     assert.matches('{"node":"n0","object":"map","kind":"map","key":"k1",', data("map"), 1, true)
-    assert.matches('"kind":"entry",[^\n]*"value":"k1"', data("raft.log"))
+    -- On a slow machine, Raft has had time to put the entry into a snapshot.
+    local raft = data("raft.log")
+    assert.truthy(raft:find('"kind":"entry",[^\n]*"value":"k1"')
+      or raft:find('"kind":"snapshot",[^\n]*"value":{"k1":true}'), raft)
   end)
 
   it("is closed to the clients' login", function()

@@ -85,8 +85,8 @@ end
 function starts.check(run, late)
   local first = starts.unfinished(run)[1]
   if first and #ending.live_nodes(run, run.opts.nodes) < #run.opts.nodes then
-    warnings.add(run.warnings, "checks off", ("whether the start of %s ends"):format(first.node), nil,
-      "it may wait for a node that has crashed")
+    warnings.add(run.warnings, "checks off", ("whether the start of %s ends"):format(first.node),
+      nil, "it may wait for a node that has crashed")
     return {}
   elseif first then
     local seconds = run.opts.engine.is_virtual and math.max(timing.grace(run), timing.back_off(run))
