@@ -2,6 +2,10 @@
 //
 // Each draft has a key of its own, so that no example, link or other tab can replace it. A draft is
 // written at once and in full, because a reload may follow any keystroke.
+//
+// Only the tab that began a draft, its writer, may change it, and only until another tab opens it.
+// From then on the draft stays as it is, and each tab saves its changes as a new draft. So no tab
+// can replace a text that another tab shows, or has left behind.
 import { decode } from "./link.js";
 
 /**
@@ -14,6 +18,8 @@ import { decode } from "./link.js";
 /** @typedef {Work & {id: string, savedAt: number}} Draft */
 
 const PREFIX = "hearsay.draft.";
+const WRITER_PREFIX = "hearsay.writer."; // with a draft's id, the key of its writer's id
+const TAB_KEY = "hearsay.tab"; // in the session storage
 const FORMAT = 2;
 const KEY_OF_FORMAT_1 = "hearsay"; // it held a single script, as the fragment of a link
 
@@ -37,6 +43,21 @@ function withStorage(use) {
     return undefined;
   }
 }
+
+const newId = () => crypto.getRandomValues(new Uint32Array(2)).join("-");
+
+// A tab keeps its id across a reload. "Duplicate tab" copies the session storage, so the id is there
+// only while the page is not shown.
+const [navigation] = /** @type {PerformanceNavigationTiming[]} */ (
+  performance.getEntriesByType("navigation"));
+const tabId = navigation?.type === "reload" && withStorage(() => sessionStorage.getItem(TAB_KEY))
+  || newId();
+addEventListener("pageshow", () => withStorage(() => sessionStorage.removeItem(TAB_KEY)));
+addEventListener("pagehide", () => withStorage(() => sessionStorage.setItem(TAB_KEY, tabId)));
+
+/** Returns whether this tab may change a draft. @param {Draft} draft */
+const isWriter = ({ id }) =>
+  unsaved.has(id) || withStorage((storage) => storage.getItem(WRITER_PREFIX + id)) === tabId;
 
 /**
  * Returns a draft, unless it is missing, damaged or of a newer format.
@@ -62,21 +83,25 @@ export function list() {
 /** Returns whether a draft will outlive the page. @param {Draft} draft */
 export const isStored = (draft) => !unsaved.has(draft.id);
 
+/** Records that this tab shows a draft, so that no other tab changes it. @param {Draft} draft */
+export function markOpened(draft) {
+  if (!isWriter(draft)) withStorage((storage) => storage.removeItem(WRITER_PREFIX + draft.id));
+}
+
 /**
- * Saves work as the next version of a draft, or as a new draft. If another tab has changed the
- * draft in the meantime, the work becomes a new draft too, so that both versions are kept.
+ * Saves work as the next version of a draft if this tab is its writer, and otherwise as a new draft.
  * @param {Work} work
  * @param {Draft} [before] the version that this tab last opened or saved
  * @returns {Draft}
  */
 export function save(work, before) {
-  const savedAt = Math.max(Date.now(), (before?.savedAt ?? 0) + 1); // it identifies the version
-  const isUnchanged = before && find(before.id)?.savedAt === before.savedAt;
-  const id = isUnchanged ? before.id : crypto.getRandomValues(new Uint32Array(2)).join("-");
+  const savedAt = Math.max(Date.now(), (before?.savedAt ?? 0) + 1);
+  const id = before && isWriter(before) ? before.id : newId();
   const draft = { ...work, savedAt, id };
   unsaved.set(id, draft);
   withStorage((storage) => {
     storage.setItem(PREFIX + id, JSON.stringify({ format: FORMAT, ...work, savedAt }));
+    storage.setItem(WRITER_PREFIX + id, tabId);
     unsaved.delete(id);
   });
   return draft;
@@ -85,7 +110,10 @@ export function save(work, before) {
 /** @param {Draft} draft */
 export function remove({ id }) {
   unsaved.delete(id);
-  withStorage((storage) => storage.removeItem(PREFIX + id));
+  withStorage((storage) => {
+    storage.removeItem(PREFIX + id);
+    storage.removeItem(WRITER_PREFIX + id);
+  });
 }
 
 /**

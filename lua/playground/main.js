@@ -313,6 +313,7 @@ function draw(root, data, shared) {
   const exampleNamed = (name) => examples.find((e) => e.name === name);
 
   function openDraft(chosen) {
+    drafts.markOpened(chosen);
     open({ ...chosen, example: exampleNamed(chosen.example) || {} }, chosen);
   }
   // A graph that is in use stays in use, if the example's nodes get one and it names no other.
@@ -323,17 +324,12 @@ function draw(root, data, shared) {
     open({ script: chosen.script, example: chosen,
       options: keepsGraph ? withOption(chosen.options, "topology", GRAPH_FILE) : chosen.options });
   }
-  // Opens this tab's draft, or else the link in the address, or else a copy of the newest draft.
-  // Another tab may have that draft open, so typing here must not replace it.
+  // Opens this tab's draft, or else the link in the address, or else the newest draft.
   async function openAddress() {
     const fragment = location.hash.slice(1);
-    const own = drafts.find(history.state?.draft), newest = fragment ? undefined : drafts.list()[0];
+    const own = drafts.find(history.state?.draft) ?? (fragment ? undefined : drafts.list()[0]);
     if (own) {
       openDraft(own);
-      return;
-    }
-    if (newest) {
-      open({ ...newest, example: exampleNamed(newest.example) || {} });
       return;
     }
     const found = await decode(fragment || examples[0].name, examples);

@@ -23,7 +23,9 @@ KEYS = {"left": "\ue012", "up": "\ue013", "right": "\ue014", "down": "\ue015", "
 
 
 class Browser:
-    def __init__(self):
+    def __init__(self, *arguments):
+        """Starts Chromium, with further arguments for its command line."""
+        self.arguments = list(arguments)
         self.profile = tempfile.mkdtemp(prefix="hearsay-page-")
         self.driver = subprocess.Popen(
             ["chromedriver", "--port=0"], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
@@ -37,7 +39,7 @@ class Browser:
     def _start(self):
         self.base = "http://127.0.0.1:%d" % self._port()
         arguments = ["--headless=new", "--no-sandbox", "--disable-gpu", "--hide-scrollbars",
-                     "--disable-dev-shm-usage", "--user-data-dir=" + self.profile]
+                     "--disable-dev-shm-usage", "--user-data-dir=" + self.profile] + self.arguments
         answer = self.ask("POST", "/session", {"capabilities": {"alwaysMatch": {
             "browserName": "chrome", "goog:chromeOptions": {"args": arguments},
             "goog:loggingPrefs": {"browser": "ALL", "performance": "ALL"}}}})
@@ -103,7 +105,8 @@ class Browser:
             {"type": "keyUp", "value": key}, {"type": "keyUp", "value": control}]}]})
 
     def point(self, selector, x=0.5, y=0.5, press=False):
-        """Moves the pointer over an element, to a part of its width and height, and may click."""
+        """Moves the pointer over an element, to a part of its width and height, and may click. With
+        press=2 it double-clicks."""
         box = self.run("""
             const e = document.querySelector(arguments[0]);
             e.scrollIntoView({block: "center"});

@@ -7,9 +7,11 @@ from browser import Browser
 
 
 class PageCase(unittest.TestCase):
+    BROWSER_ARGUMENTS = ()
+
     @classmethod
     def setUpClass(cls):
-        cls.browser = Browser()
+        cls.browser = Browser(*cls.BROWSER_ARGUMENTS)
 
     @classmethod
     def tearDownClass(cls):

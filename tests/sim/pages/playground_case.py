@@ -44,6 +44,17 @@ class PlaygroundCase(PageCase):
         """Chooses an example."""
         self.browser.click('.example option[value="%s"]' % name)
 
+    def drafts(self):
+        """The values that `choose` takes for the entries of "Your scripts", the newest first."""
+        return self.all(".drafts option", "e.value")
+
+    def overwrite(self, editor, text):
+        """Replaces the whole text of SCRIPT or GRAPH, as a paste does."""
+        self.focus(editor)
+        self.browser.chord("a")
+        self.browser.ask("POST", "/goog/cdp/execute",
+                         {"cmd": "Input.insertText", "params": {"text": text}})
+
     def focus(self, editor):
         """Shows the tab of SCRIPT or GRAPH, and puts the cursor into it."""
         self.browser.click(".tabs button:nth-child(%d)" % (2 if editor == GRAPH else 1))

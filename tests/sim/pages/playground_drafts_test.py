@@ -1,5 +1,5 @@
 """The playground keeps what the user has typed."""
-from playground_case import GRAPH, PAGE, SCRIPT, PlaygroundCase
+from playground_case import GRAPH, SCRIPT, PlaygroundCase
 
 # As release 0.17.0 stored it: a script with the comment "old é", and its options.
 OLD_FRAGMENT = ("~2.eJwli1EKwjAQBa_y2K8WkkAP0JO4IrVZabDZaEyQIB7Ic3gxqf2bgZkDZbnXkAVMi0z5MTUml7Rjk"
@@ -7,9 +7,6 @@ OLD_FRAGMENT = ("~2.eJwli1EKwjAQBa_y2K8WkkAP0JO4IrVZabDZaEyQIB7Ic3gxqf2bgZkDZbnX
 
 
 class DraftsTest(PlaygroundCase):
-    def drafts(self):
-        return self.all(".drafts option", "e.value")
-
     def test_a_reload_leaves_nothing_to_undo(self):
         b = self.open("#step-1")
         self.append(GRAPH, "-- my graph")
@@ -65,6 +62,7 @@ class DraftsTest(PlaygroundCase):
         self.assertNotIn("-- mine", self.typed(SCRIPT))
         self.open()
         self.assertIn("-- mine", self.typed(SCRIPT))
+        self.assertRegex(self.all(".example :checked", "e.text")[0], "^Your step-1, ")
         self.browser.run("location.hash = '3a'")
         self.browser.wait("document.querySelector('.example').value === '3a'")
         self.browser.ask("POST", "/back", {})
@@ -88,42 +86,6 @@ class DraftsTest(PlaygroundCase):
         b.wait("location.hash === '#1'")
         self.reload()
         self.assertIn("-- my graph", self.typed(GRAPH))
-
-    def test_two_tabs_that_edit_one_draft_keep_both_versions(self):
-        b = self.open("#step-1")
-        self.append(SCRIPT, "-- both")
-        first = b.ask("GET", "/window")
-        b.ask("POST", "/window", {"handle": b.ask("POST", "/window/new", {})["handle"]})
-        b.resize(1280, 900)
-        b.open(PAGE)
-        self.wait_for_run(1)
-        self.append(SCRIPT, " second")
-        b.ask("DELETE", "/window")
-        b.ask("POST", "/window", {"handle": first})
-        self.append(SCRIPT, " first")
-        newer, older = self.drafts()
-        self.choose(older)
-        self.assertIn("-- both second", self.typed(SCRIPT))
-        self.choose(newer)
-        self.assertIn("-- both first", self.typed(SCRIPT))
-
-    def test_a_second_tab_does_not_replace_the_script_of_the_first(self):
-        b = self.open("#step-1")
-        self.append(SCRIPT, "-- first")
-        first = b.ask("GET", "/window")
-        b.ask("POST", "/window", {"handle": b.ask("POST", "/window/new", {})["handle"]})
-        b.resize(1280, 900)
-        b.open(PAGE)
-        self.wait_for_run(1)
-        self.focus(SCRIPT)
-        b.chord("a")
-        b.keys(*"-- second")
-        b.ask("DELETE", "/window")
-        b.ask("POST", "/window", {"handle": first})
-        self.reload()
-        self.assertIn("-- first", self.typed(SCRIPT))
-        self.choose(self.drafts()[0])
-        self.assertEqual("-- second", self.typed(SCRIPT))
 
     def test_a_full_storage_is_reported_and_the_page_keeps_the_draft(self):
         b = self.open("#step-1")
