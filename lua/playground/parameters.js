@@ -1,17 +1,32 @@
 // parameters.js - the numbers in the table that a script gives to node.parameters, as sliders. A
 // slider changes the text of the script, so the editor always shows what runs.
+import { onlyCode } from "./lua_text.js";
+
 const TABLE = /node\.parameters\(\s*(?:\{|[\w.]*?(\w+)\s*,)/;
-const NUMBER = /(\w+)\s*=\s*(\d*\.?\d+)(?=\s*[,}\n])/g;
+const NUMBER = /(\w+)\s*=\s*(\d*\.?\d+)(?=\s*[,;}])/g;
+
+// The text of a table from `start`, which follows its opening brace, up to its closing brace. Tables
+// inside it are blanked, since their fields are not parameters.
+function ownFields(code, start) {
+  let fields = "", depth = 0;
+  for (let at = start; at < code.length && depth >= 0; at++) {
+    if (code[at] === "{") depth++;
+    fields += depth > 0 ? "?" : code[at];
+    if (code[at] === "}") depth--;
+  }
+  return fields;
+}
 
 // Finds the numbers: {name, value, from, to (the places of the digits), help (the comment behind)}.
 export function findParameters(script) {
-  const call = TABLE.exec(script);
+  const code = onlyCode(script), call = TABLE.exec(code);
   if (!call) return [];
-  const named = call[1] && new RegExp(`\\b${call[1]}\\s*=\\s*\\{`).exec(script);
+  const named = call[1] && new RegExp(`\\b${call[1]}\\s*=\\s*\\{`).exec(code);
   if (call[1] && !named) return [];
   const start = named ? named.index + named[0].length : call.index + call[0].length;
-  const table = script.slice(start, script.indexOf("}", start) + 1);
-  return [...table.matchAll(NUMBER)].map((m) => {
+  // If a name comes twice, Lua takes the last value.
+  const byName = new Map([...ownFields(code, start).matchAll(NUMBER)].map((m) => [m[1], m]));
+  return [...byName.values()].map((m) => {
     const to = start + m.index + m[0].length;
     const [, help = ""] = /^[^\n]*?--\s*([^\n]*)/.exec(script.slice(to)) || [];
     return { name: m[1], value: Number(m[2]), from: to - m[2].length, to, help };
