@@ -6,7 +6,7 @@ import { createStrike } from "./strike.js";
 // Calls strike(fault) for a fault by hand, see strike.js.
 export function createResult(shared, root, strike) {
   const { h } = shared;
-  let shown, struck; // the film that is shown, and whether a fault was added where it stands
+  let shown, struck; // the film that is shown, and the times of a fault that was added there
 
   // On a phone the frame is as high as the page, and scrolls with the rest.
   function fit(frame) {
@@ -30,15 +30,14 @@ export function createResult(shared, root, strike) {
     while (root.firstChild !== frame) root.firstChild.remove(); // a frame that moves loads again
     root.dataset.runs = Number(root.dataset.runs || 0) + 1;
     if (film) {
-      const { value, t } = shown?.moment() || {};
-      film.show(value, struck && t);
-      createStrike(shared, frame, { film, data }, (fault) => {
-        struck = true;
+      film.show(shown?.moment().value, struck);
+      createStrike(shared, frame, { film, data }, (fault, during) => {
+        struck = during;
         strike(fault);
       });
     }
     shown = film;
-    struck = false;
+    struck = undefined;
     done();
   }
 

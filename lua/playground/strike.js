@@ -2,19 +2,23 @@
 // pauses it or cuts it off, and a line drawn between nodes cuts the cluster in two. The button does
 // the same for a keyboard.
 const LASTS = 5; // seconds
+const LAST_CHANCE = 1; // seconds before the end of the load; no fault begins later
 const DRAWN = 12; // pixels that a pointer moves before it draws a line
 
 const second = (s) => String(Number(s.toFixed(3)));
 
-// Calls add(fault), such as "kill:n3@4-9", see --faults. `inner` is the object `hearsay` of the page
-// in the frame.
+// Calls add(fault, during) with a fault such as "kill:n3@4-9", see --faults, and its {from, to} in
+// microseconds. `inner` is the object `hearsay` of the page in the frame.
 export function createStrike({ h, s, button, onKeys }, frame, inner, add) {
   const page = frame.contentDocument, stage = page.querySelector(".stage");
   const servers = inner.data.nodes.slice(0, inner.data.servers);
 
   function strike(kind, nodes) {
-    const from = inner.film.moment().t / 1e6;
-    add(`${kind}:${nodes.join("+")}@${second(from)}-${second(from + LASTS)}`);
+    // The playback goes on after the load, but the simulator begins no fault then.
+    const load = inner.data.run.load_us / 1e6, latest = Math.max(load - LAST_CHANCE, load / 2);
+    const from = Math.min(inner.film.moment().t / 1e6, latest), to = from + LASTS;
+    add(`${kind}:${nodes.join("+")}@${second(from)}-${second(to)}`,
+      { from: from * 1e6, to: to * 1e6 });
   }
 
   /* --- one node ------------------------------------------------------------------------------ */

@@ -389,11 +389,14 @@ hearsay.panel({
         button("Show its messages", toDiagram)),
       about, tableBox));
 
-    // For the playground, which has the page in a frame. `show` plays a value from a moment on; if
-    // there is no such value, the slowest.
-    shared.film = { pause, moment: () => ({ value: story.value, t }), show(value, from) {
-      choose(values.find((v) => v.value === value) || slowest);
-      if (from) seek(from);
+    // For the playground, which has the page in a frame. `show` plays a value; if there is no such
+    // value, the slowest. Given the {from, to} of a new fault, it plays from that fault on, and
+    // prefers the values that had not reached all nodes by then.
+    shared.film = { pause, moment: () => ({ value: story.value, t }), show(value, fault) {
+      const affected = values.filter((v) =>
+        !fault || v.start < fault.to && (v.missing > 0 || v.start + v.took > fault.from));
+      choose(affected.find((v) => v.value === value) || fault && affected[0] || slowest);
+      if (fault) seek(fault.from);
       if (!calm.matches) toggle();
     } };
 
