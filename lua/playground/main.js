@@ -98,10 +98,14 @@ function draw(root, data, shared) {
   const editor = createEditor(editorBox, data.completions, (text, isTyped) => {
     parameters = findParameters(text);
     sliders.show(parameters);
-    if (isTyped) changed(true);
+    if (!isTyped) return;
+    showGraph();
+    changed(true);
   });
-  const graph = createGraph(shared, editorBox, data.completions, (isUsed, isTyped) =>
-    setOption("topology", isUsed ? GRAPH_FILE : "", isTyped));
+  const graph = createGraph(shared, editorBox, data.completions, (isUsed, isTyped) => {
+    if (isUsed === hasGraphOption()) changed(isTyped);
+    else setOption("topology", isUsed ? GRAPH_FILE : "", isTyped);
+  });
 
   /* --- running ------------------------------------------------------------------------------- */
 
@@ -259,11 +263,16 @@ function draw(root, data, shared) {
       element.setAttribute("aria-pressed", String(struck.includes(element.textContent))));
     byHand.replaceChildren(...list.map((fault) => button(
       `${fault.replace(":", " ").replace(/\+/g, " ").replace("@", ", ").replace("-", "–")} s ×`,
-      () => setOption("faults", list.filter((other) => other !== fault)),
+      (click) => {
+        // The second click of a double click hits the fault that has moved up into this place.
+        if (click.detail <= 1) setOption("faults", list.filter((other) => other !== fault));
+      },
       { "aria-pressed": "true", title: "Remove this fault" })));
     if (document.activeElement !== seed) showSeed(); // the user may be emptying the field
-    graph.show(optionOf(options.value, "topology") === GRAPH_FILE);
+    showGraph();
   }
+  const hasGraphOption = () => optionOf(options.value, "topology") === GRAPH_FILE;
+  const showGraph = () => graph.show(hasGraphOption(), editor.text(), options.value);
   function showSeed() {
     seed.value = optionOf(options.value, "seed") || 1;
   }
