@@ -42,7 +42,7 @@ local OF_TERMINAL = { "color", "edn", "json", "log-net-recv", "log-net-send", "l
 -- The page has no other command. The parser would load them all to explain an unknown option.
 commands.names, commands.program = { "test" }, "hearsay"
 
-graph.max_instructions = 100000000 -- as for a node's handler
+graph.max_seconds = 3
 
 -- Returns why the run ended early, or the first error in the script, as the terminal says it.
 local function complaint_of(run)

@@ -101,22 +101,21 @@ function graph.listed(places, ids)
     .. (#places > NAMED and (" and %s more"):format(format.whole(#places - NAMED)) or "")
 end
 
---- The instructions that one call of a graph file may take. The playground has no Ctrl-C, so it
---- sets a limit.
+--- The time that one call of a graph file may take. The playground has no Ctrl-C, so it sets a
+--- limit. A count of instructions would not do, since one of them can copy a huge string.
 ---@type number
-graph.max_instructions = math.huge
+graph.max_seconds = math.huge
 
-local STEP = 1000000 -- instructions between two looks at a running graph file
+local STEP = 1000 -- instructions between two looks at a running graph file
 
 ---@return function
 local function new_hook()
-  local count = 0
+  local deadline = os.time() + graph.max_seconds
   return function()
-    count = count + STEP
     if interrupts.is_pending() then
       error("interrupted", 2)
-    elseif count > graph.max_instructions then
-      error(("over %d instructions; is this loop endless?"):format(graph.max_instructions), 2)
+    elseif os.time() > deadline then
+      error(("over %d seconds; is this loop endless?"):format(graph.max_seconds), 2)
     end
   end
 end

@@ -115,11 +115,10 @@ class PlaygroundTest(PlaygroundCase):
 
     def test_an_endless_loop_in_the_graph_is_marked_at_its_line(self):
         b = self.open("#3b")
-        self.focus(GRAPH)
-        b.chord("a")
-        b.keys(*"while true do end")
-        b.wait("document.querySelector('.graph .cm-lintRange-error')")
-        self.assertRegex(self.text(".happened .problem"), r"graph\.lua:1: over 100000000 instructions")
+        for line, loop in ((1, "while true do end"), (2, "local s = ''\nwhile true do s = s .. 'x' end")):
+            self.overwrite(GRAPH, loop)
+            b.wait("document.querySelector('.graph .cm-lintRange-error')")
+            self.assertRegex(self.text(".happened .problem"), r"graph\.lua:%d: over 3 seconds" % line)
 
     def test_a_new_run_ends_a_long_one(self):
         b = self.open("#step-1")
