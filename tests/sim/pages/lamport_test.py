@@ -33,6 +33,24 @@ class MessagesTest(DiagramCase):
             self.assertEqual(self.expected("true", t0 * 1e6, t1 * 1e6), drawn["arrows"])
             self.assertGreater(drawn["arrows"], 0)
 
+    def test_a_lost_value_leads_to_the_message_that_was_dropped(self):
+        b = self.open("unrepaired")
+        self.set("#messages select", 9)  # the clients' messages, which hides those between nodes
+        b.click(".case > button")
+        drawn = self.state(DIAGRAM)
+        self.assertGreater(drawn["arrows"], 0)
+        self.assertTrue(self.all(".arrow.lost", "e.getAttribute('d')")[0])
+        message = b.run("return hearsay.data.messages[arguments[0]]", drawn["chosen"])
+        self.assertTrue(message["isLost"] and drawn["t0"] < message["sent"] < drawn["t1"])
+        self.assertEqual("value %d clear highlight" % message["body"]["value"], self.text(".marked"))
+        self.assertIn("dropped by a partition", self.text(".tip"))
+
+    def test_another_panel_never_leads_to_a_window_without_arrows(self):
+        b = self.open("unrepaired")
+        self.assertGreater(self.expected("true", 0, 1e8), 4000)
+        b.run("hearsay.showMessages(0, 1e8)")
+        self.assertGreater(self.state(DIAGRAM)["arrows"], 0)
+
     def test_filters_change_what_is_drawn(self):
         b = self.open("partitioned")
         whole = self.window(0, 5)["arrows"]

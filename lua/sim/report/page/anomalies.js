@@ -30,6 +30,21 @@ hearsay.panel({
       return [Math.max(0, from - room), to + room];
     }
 
+    // The message that best explains a lost value: the first on its way that was dropped, or else
+    // the last one.
+    function culpritOf({ way = [] }) {
+      const arrows = way.flatMap((event) => event.arrows);
+      const arrow = arrows.find((one) => one.drop) ?? arrows.at(-1);
+      const alike = data.between.filter((m) => m.sent * 1000 === arrow?.sent
+        && data.nodes[m.from] === arrow.src && data.nodes[m.to] === arrow.dest);
+      return alike.find((m) => m.isLost && m.type === arrow.kind) ?? alike[0];
+    }
+    function showMessages(item, value) {
+      const culprit = culpritOf(item);
+      if (culprit) shared.showMessage(culprit, value);
+      else shared.showMessages(...spanOf(item.proofs.map(of)), value);
+    }
+
     // Only the first case shows its messages at once. A lost value has its way instead.
     const leading = data.anomalies.find((item) => item.proofs.length > 0);
     function messages(item) {
@@ -37,7 +52,7 @@ hearsay.panel({
       // The value that the case is about, if a client gave it to the whole cluster.
       const value = operations.map((op) => op.gives).find((v) => v !== undefined);
       return [shared.button("Show messages at this time",
-        () => shared.showMessages(...spanOf(item.proofs.map(of)), value), { class: "no-print" }),
+        () => showMessages(item, value), { class: "no-print" }),
       h("details", { open: item === leading && !item.way && !data.story?.length },
         h("summary", {}, "Requests and replies, and the node's other messages meanwhile"),
         shared.messageTable(operations, data, shared))];

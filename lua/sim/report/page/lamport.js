@@ -257,6 +257,9 @@ hearsay.panel({
       const m = passing[at];
       if (!m) return shared.say("no more messages");
       if (m.sent < t0 || m.sent > t1) pan((m.sent - (t0 + t1) / 2) / (t1 - t0));
+      pointAt(m);
+    }
+    function pointAt(m) {
       draw();
       const box = diagram.getBoundingClientRect();
       choose(m, box.left + f.x(m.sent), box.top + f.y(lanes[m.from]));
@@ -321,12 +324,24 @@ hearsay.panel({
       markLabel.replaceChildren(`value ${value} `, button("clear highlight", () => mark()));
       ask();
     }
-    // For other panels: shows a window, and the messages of a value if there is one.
+    // For other panels: shows a window, and the messages of a value if there is one. A window with
+    // too many messages for arrows ends earlier.
     shared.showMessages = (from, to, value) => {
       mark(value);
-      show(from, to);
+      const firstTooMany = passing.filter((m) => m.until >= from)[MOST];
+      show(from, Math.min(to, (firstTooMany?.sent ?? Infinity) - 1));
       root.closest("section").scrollIntoView({ block: "start" });
       diagram.focus({ preventScroll: true });
+    };
+    // The same around one message, which it selects whatever the filters were.
+    shared.showMessage = (m, value) => {
+      const margin = Math.max(LEAST, m.until - m.sent);
+      types.get(m.type).isOn = true;
+      nodeChoice.value = -1;
+      refilter();
+      shared.showMessages(m.sent - margin, m.until + margin, value);
+      marked?.add(m);
+      pointAt(m);
     };
 
     // Saves the drawing as a picture, in the light theme.
