@@ -15,8 +15,6 @@ local next_step = require "sim.show.next_step"
 local notes = require "sim.compare.notes"
 local pages = require "sim.show.page"
 local result = require "sim.show.result"
-local rows_of = require "sim.compare.rows"
-local sorted = require "hearsay.sorted"
 local terminal_table = require "sim.compare.terminal_table"
 
 local screen = {}
@@ -25,21 +23,6 @@ local screen = {}
 local KINDS = { "Failed", "Unknown", "Warning", "Note" }
 
 local INDENT = 2
-
--- Says which graphs have no hub, so that their nodes fell back to another gossip policy.
----@param page sim.ScreenPage
----@param rows sim.compare.Row[]
-local function add_changed_policies(page, rows)
-  local by_policy = {}
-  for _, row in ipairs(rows) do
-    if row.policy and row.policy.asked then
-      lists.add(by_policy, row.policy.name, rows_of.topology(row))
-    end
-  end
-  for _, policy in ipairs(sorted.keys(by_policy)) do
-    page:paragraph(header.without_hub(lists.distinct(by_policy[policy]), policy), { color = "dim" })
-  end
-end
 
 -- Says how to see the figures for which the table has no room, and what else applies to its rows.
 ---@param page sim.ScreenPage
@@ -52,7 +35,9 @@ local function add_footnotes(page, compared, missing, is_verbose, doubt)
     local more = missing[2] and " and more" or ""
     page:paragraph(('Add --verbose to see "%s"%s.'):format(missing[1], more), { color = "dim" })
   end
-  add_changed_policies(page, compared.rows)
+  for _, text in ipairs(notes.changed_policies(compared.rows)) do
+    page:paragraph(text, { color = "dim" })
+  end
   page:paragraph(doubt or "", { color = "dim" })
   if compared.goal.has_lost_limits and not compared.goal.picks_winner then
     page:paragraph("No limits apply, since the files do not store them. Repeat --limits or "

@@ -7,6 +7,7 @@ local format = require "sim.base.format"
 local header = require "sim.show.header"
 local lists = require "sim.base.lists"
 local rows_of = require "sim.compare.rows"
+local sorted = require "hearsay.sorted"
 local statistics = require "sim.compare.statistics"
 local verdicts = require "sim.show.verdict"
 
@@ -84,6 +85,22 @@ function notes.of(compared, name_of)
     end
   end
   return all
+end
+
+--- Returns sentences on the graphs that have no hub, so that their nodes fell back to another
+--- gossip policy.
+---@param rows sim.compare.Row[]
+---@return string[]
+function notes.changed_policies(rows)
+  local by_policy = {}
+  for _, row in ipairs(rows) do
+    if row.policy and row.policy.asked then
+      lists.add(by_policy, row.policy.name, rows_of.topology(row))
+    end
+  end
+  return lists.map(sorted.keys(by_policy), function(policy)
+    return header.without_hub(lists.distinct(by_policy[policy]), policy)
+  end)
 end
 
 return notes

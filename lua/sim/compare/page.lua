@@ -11,6 +11,7 @@ local json = require "hearsay.json"
 local labels = require "sim.compare.labels"
 local limits = require "sim.compare.limits"
 local lists = require "sim.base.lists"
+local notes = require "sim.compare.notes"
 local pages = require "sim.report.page"
 local rows_of = require "sim.compare.rows"
 local standings = require "sim.compare.standings"
@@ -196,6 +197,30 @@ local function study_of(compared)
   }
 end
 
+-- Whether the cell of a line in a column misses the limit of that column.
+---@param line sim.compare.Line
+---@param column sim.compare.TableColumn
+---@return boolean
+local function misses(line, column)
+  return lists.find(line.missed, function(bound)
+    return bound.figure.name == column.figure.name
+      and column.extreme == (bound.is_floor and "min" or "max")
+  end) ~= nil
+end
+
+-- Returns the terminal's notes, except for those on failures and defects, which the plots explain.
+---@param compared sim.compare.Result
+---@return string[]
+local function notes_of(compared)
+  local texts, names = notes.changed_policies(compared.rows), labels.of_rows(compared.rows)
+  for _, note in ipairs(notes.of(compared, function(row) return names[row] end)) do
+    if note.is_about_option or note.kind == "Note" or note.kind == "Unknown" then
+      table.insert(texts, ("%s: %s"):format(note.kind, note.text))
+    end
+  end
+  return json.array(lists.distinct(texts))
+end
+
 ---@param shown sim.compare.Table
 ---@return table # the table as heading.js draws it
 local function table_of(shown)
@@ -205,8 +230,12 @@ local function table_of(shown)
     end),
     sections = lists.map(shown.sections, function(section)
       return { title = section.title, lines = lists.map(section.lines, function(line)
+        local is_missed = {}
+        for i, column in ipairs(shown.columns) do
+          is_missed[i] = misses(line.line, column)
+        end
         return { labels = line.labels, cells = line.cells, remark = line.remark,
-          standing = line.line.standing }
+          isMissed = is_missed, standing = line.line.standing }
       end) }
     end) }
 end
@@ -232,7 +261,7 @@ function page.render(compared)
   end)
   plots[1].study = has_means and study_of(compared) or nil
   plots[1].summary = { mark = mark, sentences = sentences, table = table_of(shown),
-    facts = lists.append(facts, { compared.title.remark }) }
+    notes = notes_of(compared), facts = lists.append(facts, { compared.title.remark }) }
   return pages.render(differ(compared.rows, "program") and "A comparison"
     or program_of(compared.rows[1]),
     { "heading", "frontier", has_means and "curves" or nil }, plots)

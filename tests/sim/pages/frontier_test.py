@@ -36,6 +36,19 @@ class FrontierTest(PageCase):
                              "--limits", "max=1500"))
         self.assertEqual(["too slow", "cheapest"],
                          self.all("#frontier tbody tr", "e.cells[4].textContent"))
+        [marked] = self.all(".compared .no", "e.closest('tr').textContent")
+        self.assertRegex(marked, "✘ [\\d,]+ ms.*too slow")
+
+    def test_it_names_a_changed_policy_and_marks_the_figure_that_misses_a_limit(self):
+        b = self.open(comparison("policy", "challenges/broadcast_3e.lua", "topology=star,grid",
+                                 "--node-count", "9", "--latency", "100", "--time-limit", "3",
+                                 "--limits", "messages=1000,max=1"))
+        self.assertEqual([], b.complaints())
+        self.assertEqual(["A grid has no hub, so the nodes use the batch policy."],
+                         self.all("#heading .caution"))
+        limits = self.all(".compared thead .muted td")
+        self.assertEqual(["1 ms"] * 2,
+                         [limits[i] for i in self.all(".compared .no", "e.parentNode.cellIndex")])
 
     def test_it_opens_on_the_limit_that_decided_with_the_worst_seed(self):
         options = ("challenges/broadcast_3e.lua", "window=0.1,3", "--time-limit", "5", "--seeds", "3")

@@ -2,7 +2,15 @@
 // have in common, and the table that the terminal shows (sim.compare.comparison_table).
 
 /**
- * @typedef {{labels: string[], cells: string[], remark: string, standing: string}} ComparedLine
+ * @typedef {object} ComparedLine
+ * @property {string[]} labels
+ * @property {string[]} cells
+ * @property {boolean[]} isMissed for each cell, whether its figure misses the limit
+ * @property {string} remark
+ * @property {string} standing
+ */
+
+/**
  * @typedef {object} ComparedTable
  * @property {string[]} headings of the cells that name a line
  * @property {{name: string, limit?: string, isNeeded: boolean}[]} columns
@@ -26,7 +34,8 @@
       ({ class: columns[i].isNeeded || i < 3 ? undefined : "extra" });
     const lineOf = (/** @type {ComparedLine} */ line) => h("tr", {},
       line.labels.map((text, i) => h("td", { class: "label" }, text, i === 0 && remark(line))),
-      line.cells.map((text, i) => h("td", kind(i), text)),
+      line.cells.map((text, i) => h("td", kind(i),
+        line.isMissed[i] ? h("span", { class: "no", title: "misses the limit" }, `✘ ${text}`) : text)),
       h("td", { class: "extra text" }, remark(line)));
     return h("div", { class: "scroll" }, h("table", { class: "compared" },
       h("caption", { class: "unseen" }, "The figures of each choice, by condition"),
@@ -60,6 +69,7 @@
         h("ul", { class: "facts" },
           summary.facts.map((/** @type {string} */ fact) => h("li", {}, fact))),
         tableOf(summary.table),
+        ...summary.notes.map((/** @type {string} */ text) => h("p", { class: "caution" }, text)),
         study ? h("p", { class: "muted" }, study.rows[0].sides[0].seeds === 1
           ? "With --seeds, the plots get error bars."
           : "The first plots show the worst seed, and the others means with 95% confidence intervals.")
