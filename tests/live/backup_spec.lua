@@ -197,8 +197,14 @@ describe("a backup", function()
       local single = machines.cluster(name, { on = servers.node, nodes = 1,
         program = "sh " .. sh:write(name .. ".sh", case[1]) })
       local host = single:boot("a", "--cluster " .. name):said(" runs")
-      expect(1, case[2], single:live("backup", ("--cluster %s %s"):format(name,
-        sh:path(name .. ".backup"))))
+      -- On a busy machine the copy may end before the program runs again, and is then complete.
+      local path, ran = sh:path(name .. ".backup"), nil
+      lab.await("a backup that the program disturbs", function()
+        os.remove(path)
+        ran = single:live("backup", ("--cluster %s %s"):format(name, path))
+        return name ~= "busy" or ran.status ~= 0
+      end)
+      expect(1, case[2], ran)
       machines.stop({ host }, "INT")
     end
   end)
