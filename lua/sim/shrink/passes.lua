@@ -240,14 +240,8 @@ local function without_kinds(state)
   local count = #scenario.load_of(trials.run)
   if count > #best.load then -- later passes may still make the explicit load short enough
     trials.best, trials.run = best, run
-  elseif count > MAX_PRINTED then
+  elseif count > MAX_PRINTED or not reduce.explicit_load(trials) then
     state.generated = nil
-  else -- the load is short enough to list, and then it needs no --leave-out
-    trials.best = scenario.with_options(trials.best,
-      { ["leave-out"] = best.opts.leave_out or false })
-    if not reduce.explicit_load(trials) then
-      trials.best, state.generated = state.generated, nil
-    end
   end
 end
 

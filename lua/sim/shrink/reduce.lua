@@ -146,9 +146,9 @@ function reduce.kinds(trials)
   local names = lists.distinct(lists.map(load, function(request) return request.f end))
   local left = #names
   for _, name in ipairs(names) do
-    local left_out = table.concat(lists.append({ trials.best.opts.leave_out }, { name }), ",")
-    if left > 1 and trials:try(scenario.with_options(trials.best,
-      { ["leave-out"] = left_out, operations = #load })) then
+    local left_out = lists.append(lists.append({}, trials.best.left_out or {}), { name })
+    local smaller = scenario.with(trials.best, { left_out = left_out })
+    if left > 1 and trials:try(scenario.with_options(smaller, { operations = #load })) then
       left = left - 1
     end
   end

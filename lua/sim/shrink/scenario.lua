@@ -26,6 +26,7 @@ local value = require "sim.base.value"
 ---@field opts sim.Description
 ---@field faults sim.TimedFault[]? nil if the faults come from the options
 ---@field load sim.Request[]? nil if the operations come from the options
+---@field left_out string[]? kinds of operations that are not generated, if `load` is nil
 
 local scenario = {}
 
@@ -107,6 +108,8 @@ function scenario.describe(self)
     changes = copy(changes, { rate = false, operations = false, ["key-count"] = false,
       ["load-style"] = false, contention = false, ["read-back"] = false, idle = false,
       load = self.load })
+  elseif self.left_out then
+    changes["leave-out"] = table.concat(lists.append({ self.opts.leave_out }, self.left_out), ",")
   end
   if self.load and self.opts.adversary[1] and not self.faults then
     changes.rate = self.opts.rate -- the adversary derives its timing from the rate
