@@ -111,7 +111,7 @@ describe("a generated workload", function()
     assert.matches("this file after %-w", sim("test plain.lua").err)
   end)
 
-  it("says in a pass how little it has checked, until it gets a checker", function()
+  it("says in a pass how little it has checked, until it gets a model", function()
     local words, text = generate("correct", LOCKS:format(""))
     for _, command in ipairs({ "test --no-report --time-limit 2 ", "explore --seeds 30 " }) do
       local found = verdict(command .. words)
@@ -122,7 +122,7 @@ describe("a generated workload", function()
     sh:write("correct_workload.lua", (text:gsub("%-%- workload.model.-\n%-%- }", function(comment)
       return (("\n" .. comment):gsub("\n%-%- ", "\n"))
     end)))
-    assert.equal("the checker found nothing wrong",
+    assert.equal("the requests fit the model",
       verdict("test --no-report --time-limit 2 " .. words).headline)
   end)
 
