@@ -6,7 +6,8 @@ import { createStrike } from "./strike.js";
 // Calls strike(fault) for a fault by hand, see strike.js.
 export function createResult(shared, root, strike) {
   const { h } = shared;
-  let shown, struck; // the film that is shown, and the times of a fault that was added there
+  let shown; // the film that is shown
+  let faultTimes; // of a fault that was added in that film
 
   // On a phone the frame is as high as the page, and scrolls with the rest.
   function fit(frame) {
@@ -30,14 +31,14 @@ export function createResult(shared, root, strike) {
     while (root.firstChild !== frame) root.firstChild.remove(); // a frame that moves loads again
     root.dataset.runs = Number(root.dataset.runs || 0) + 1;
     if (film) {
-      film.show(shown?.moment().value, struck);
+      film.show(shown?.moment().value, faultTimes);
       createStrike(shared, frame, { film, data }, (fault, during) => {
-        struck = during;
+        faultTimes = during;
         strike(fault);
       });
     }
     shown = film;
-    struck = undefined;
+    faultTimes = undefined;
     done();
   }
 

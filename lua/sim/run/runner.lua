@@ -222,15 +222,16 @@ local function new_control(run, folder)
       local layout, log = options.check(opts), new_log()
       local cluster = failure.need(new_cluster(opts, folder, layout, log))
       local rules = workloads.get_apart(run.workload)
-      local calm = new_driver(opts, run.workload, rules, layout, cluster, log)
-      calm.is_control, calm.without_spread, calm.is_maelstroms = true, true, run.is_maelstroms
-      return calm
+      local fault_free = new_driver(opts, run.workload, rules, layout, cluster, log)
+      fault_free.is_control, fault_free.without_spread = true, true
+      fault_free.is_maelstroms = run.is_maelstroms
+      return fault_free
     end,
-    drive = function(calm)
+    drive = function(fault_free)
       local found = {}
-      topology_setup.start(calm)
-      make_history(calm, {}, found)
-      ending.check_nodes(calm, {}, found)
+      topology_setup.start(fault_free)
+      make_history(fault_free, {}, found)
+      ending.check_nodes(fault_free, {}, found)
       return found.serving
     end,
   })
